@@ -129,6 +129,11 @@ describe("warnings", () => {
     expect(listTexts(findMoveWarnings(zone, "gw1", isDrain))).toEqual(warnings.map(matchOrNull));
   });
 
+  test("an uplink without a standby does not refuse a drain", () => {
+    const state = buildState([...PAIR, addOwnGateway]);
+    expect(findDrainErrors(state, requireZone(state), "gw1")).toEqual([]);
+  });
+
   test.each<[string, Mutation[], number, boolean]>([
     ["no drain", PAIR, 0, false],
     ["an intact drain", DRAINED, 0, false],
@@ -161,6 +166,7 @@ describe("progress", () => {
       [GW3, assign("gw3"), drain("gw1"), bind("gw3"), publish],
       /^az2 still binds port ts1-az1 to gw1$/,
     ],
+    ["the router is disabled", [...DRAINED, bind(null), disableRouter, publish, follow], null],
     ["all zones have followed", [...DRAINED, ...MOVE], null],
     ["az1 is unreadable", [...DRAINED, ...MOVE], /bindings in az1 are unknown/, { az1: "unreachable" }],
     ["az2 is unreadable", [...DRAINED, ...MOVE], /bindings in az2 are unknown/, { az2: "unreachable" }],

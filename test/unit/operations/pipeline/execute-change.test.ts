@@ -1,4 +1,4 @@
-import { expect, test } from "vitest";
+import { assert, expect, test, vi } from "vitest";
 import { ConflictError, PreconditionError } from "#core/model/tables/database-edit";
 import type { ErrorCode } from "#core/util/error-code";
 import { ProblemError } from "#core/util/problem";
@@ -200,4 +200,147 @@ test.each<[string, (ErrorCode | undefined)[], ErrorCode]>([
     code,
     result: { status: "refused" },
   });
+});
+
+/** Runs a change of one step. `driver` replaces the members of a driver whose operations succeed. */
+function runOneStep(driver: Partial<ChangeDriver<Plan>>, options: ChangeOptions<Plan> = {}) {
+  return executeChange<Plan>(
+    {
+      canReplan: true,
+      acquireLock: async () => ({ confirm: async () => {}, release: async () => {} }),
+      prepare: async () => ({ steps: ["attach"], errors: [], digest: "" }),
+      commit: (_, confirmLock) => confirmLock(),
+      verify: async () => ({ result: "verified", impact: [], findings: [] }),
+      ...driver,
+    },
+    options,
+  );
+}
+
+const withPlan = (plan: Partial<Plan>) => ({
+  prepare: async () => ({ steps: ["attach"], errors: [], digest: "", ...plan }),
+});
+
+test.each<[Scenario["lock"], boolean, string[]]>([
+  [undefined, true, ["lock", "done", "unlock"]],
+  ["unavailable", true, ["skipped"]],
+  ["always lost", true, ["lock", "done", "unlock", "lock", "done", "unlock", "skipped"]],
+  ["lost once", false, ["lock", "done", "unlock", "lock", "done", "unlock"]],
+])("a lock that is %s with force=%s causes the events %j", async (lock, force, expected) => {
+  const events: string[] = [];
+  const options: ChangeOptions<Plan> = { force, reporter: { onLock: ({ state }) => events.push(state) } };
+  await runSteps({
+    ...(lock && { lock }),
+    events,
+    options,
+    ...(lock === "unavailable" && { failure: conflict }),
+  });
+  expect(events).toEqual(expected);
+});
+
+test("only a forced change skips the lock, and only if the lock is unavailable", async () => {
+  await expect(runSteps({ lock: "unavailable" })).rejects.toThrow(LockUnavailableError);
+  const acquireLock = () => Promise.reject(new TypeError("bug"));
+  await expect(runOneStep({ acquireLock }, { force: true })).rejects.toThrow(TypeError);
+});
+
+test("a lock that is lost after the first step fails a plan with an expected digest", async () => {
+  const scenario = { failure: new LockLostError("lost"), options: { expectedDigest: "reserve,attach" } };
+  expect(await runSteps(scenario)).toEqual(["failed", false, false]);
+});
+
+test("a lasting conflict fails the tenth plan, and an unexpected error is not wrapped", async () => {
+  const commit = vi.fn(() => Promise.reject(conflict));
+  await expect(runOneStep({ commit })).rejects.toMatchObject({ name: "ChangeError", code: "conflict" });
+  expect(commit).toHaveBeenCalledTimes(10);
+  await expect(runOneStep({ commit: () => Promise.reject(new TypeError("bug")) })).rejects.toThrow(TypeError);
+});
+
+test("declining the plan that follows a conflict rolls back the first step", async () => {
+  const answers = [true, false];
+  const reporter = { confirm: () => answers.shift() === true };
+  expect(await runSteps({ failure: conflict, options: { reporter } })).toEqual(["planned", false]);
+});
+
+test("a cancellation after the first write commits the remaining step, even after a conflict", async () => {
+  const controller = new AbortController();
+  const options = { signal: controller.signal, reporter: { onCommitted: () => controller.abort() } };
+  expect(await runSteps({ failure: conflict, options })).toEqual(["applied", true, true]);
+});
+
+test("an empty plan is verified without a prompt", async () => {
+  const reporter = { confirm: () => expect.unreachable() };
+  expect(await runOneStep(withPlan({ steps: [] }), { reporter })).toMatchObject({
+    status: "unchanged",
+    verification: { result: "verified" },
+  });
+  expect(await runOneStep(withPlan({ steps: [] }), { dryRun: true })).toMatchObject({ status: "unchanged" });
+});
+
+test.each([
+  ["start", [], "ProblemError"],
+  ["prepare", ["prepare"], "ProblemError"],
+  ["commit", ["prepare", "commit"], "ChangeError"],
+  ["verify", ["prepare", "commit", "verify"], "ChangeError"],
+])("connections that close at %s fail the change after %j", async (stage, expected, name) => {
+  const closed = new AbortController();
+  const stages: string[] = [];
+  const close = () => closed.abort(new ProblemError("closed", { code: "closed" }));
+  const enter = (current: string) => stages.push(current) && current === stage && close();
+  if (stage === "start") close();
+  const running = runOneStep({
+    closedSignal: closed.signal,
+    async prepare() {
+      enter("prepare");
+      return { steps: ["attach"], errors: [], digest: "" };
+    },
+    async commit() {
+      enter("commit");
+      if (closed.signal.aborted) throw new TypeError("no socket");
+    },
+    async verify(_, signal) {
+      enter("verify");
+      expect(signal.aborted).toBe(true);
+      return { result: "pending", impact: [], findings: [] };
+    },
+  });
+  await expect(running).rejects.toMatchObject({ name, code: "closed" });
+  expect(stages).toEqual(expected);
+});
+
+const join = (name: string) =>
+  ({ kind: "filter", domains: [], text: `joins ${name}`, waiver: `join-domains:${name}` }) as const;
+const WAIVABLE = { zone: null, text: "stopped", waiver: "cron-zone=az1" };
+
+test.each<[Partial<Plan>, ChangeOptions<Plan>, string, RegExp[]]>([
+  [{ errors }, {}, "refused because of 1 error: duplicate address", [/no waiver is sufficient.*"force"/]],
+  [
+    { errors: [WAIVABLE, WAIVABLE] },
+    {},
+    "refused because of 2 errors, the first of which is: stopped",
+    [/\["correct the errors.*"cron-zone=az1"/],
+  ],
+  [
+    { domainJoins: [join("a"), join("b")], errors },
+    { force: true, allow: ["join-domains:a"] },
+    "refused because the change joins b",
+    [/\["join-domains:b"\]/, /keep the filter/],
+  ],
+  [
+    { domainJoins: [join("a"), join("b")], errors },
+    {},
+    "refused because the change joins a (and 1 more join)",
+    [/check the names/, /keep the filter/, /correct the errors/],
+  ],
+])("a refusal names its first cause and its overrides (case %$)", async (plan, options, message, hints) => {
+  const error: unknown = await runOneStep(withPlan(plan), options).catch((thrown: unknown) => thrown);
+  assert(error instanceof ChangeError);
+  expect([error.message, ...error.hints.map((hint) => JSON.stringify(hint))]).toEqual([
+    message,
+    ...hints.map((pattern) => expect.stringMatching(pattern)),
+  ]);
+});
+
+test("an invalid timeout is rejected", async () => {
+  await expect(runOneStep({}, { timeout: -1 })).rejects.toThrow("timeout");
 });

@@ -1,5 +1,6 @@
 /** Builds deployment states from changes to a `DeploymentFixture`. */
 import { assert } from "vitest";
+import type { Problem } from "#core/util/problem";
 import type { LoadedZone } from "#deployment/state/deployment-state";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { DeploymentFixture } from "#test/unit/analysis/doctor/deployment-fixture";
@@ -28,3 +29,7 @@ export function requireZone(deployment: DeploymentState, name = "az1"): LoadedZo
 }
 
 export const listTexts = (problems: readonly { readonly text: string }[]) => problems.map(({ text }) => text);
+
+/** Formats each problem as `ZONE: TEXT`. */
+export const formatProblems = (problems: readonly Problem[]) =>
+  problems.map(({ zone, text }) => (zone === null ? text : `${zone}: ${text}`));

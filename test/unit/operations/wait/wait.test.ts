@@ -1,5 +1,5 @@
 // Runs a wait on conditions whose results the test sets, with a clock that the test advances.
-import { describe, expect, onTestFinished, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import type { ComponentLiveness } from "#core/connection/component-liveness";
 import type { Clock } from "#core/util/clock";
 import { yieldToIo } from "#core/util/event-loop";
@@ -103,6 +103,27 @@ describe("waitForConditions", () => {
     expect(await readOutcome()).toBe("waiting");
     conditions[0]?.set(MISSING);
     expect([await readOutcome(), messages]).toEqual(["timeout", ["missing"]]);
+  });
+
+  test("checks the configuration with a growing pause, and ignores a result after the end", async () => {
+    vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+    onTestFinished(() => void vi.useRealTimers());
+    const answers: ((reason: string | null) => void)[] = [];
+    const { controller, messages } = startWait([MISSING], {
+      findUnsatisfiableReason: () => new Promise((resolve) => answers.push(resolve)),
+    });
+    for (const [i, pause] of [1000, 2000, 4000].entries()) {
+      answers.at(-1)?.(null);
+      await vi.advanceTimersByTimeAsync(0);
+      await vi.advanceTimersByTimeAsync(pause - 1);
+      expect(answers).toHaveLength(i);
+      await vi.advanceTimersByTimeAsync(1);
+      expect(answers).toHaveLength(i + 1);
+    }
+    controller.abort();
+    answers.at(-1)?.("filtered");
+    await yieldToIo();
+    expect(messages).toEqual(["missing"]);
   });
 
   test("ends when it is cancelled", async () => {

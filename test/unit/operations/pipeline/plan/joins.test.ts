@@ -130,11 +130,11 @@ const addSwitch = (name: string): DatabaseEdit<"icNb"> => ({
 
 const attachPrivate = (name: Name, ls: string) => connect(name, ls, `169.254.1.${ROUTERS[name][1]}/24`);
 
-const requirePath = (from: string, to: string): DatabaseEdit<"icNb"> => ({
+const requirePath = (from: string, to: string, more = {}): DatabaseEdit<"icNb"> => ({
   database: "icNb",
   zone: null,
   fill: (txn) => {
-    const value = JSON.stringify([{ from, to, expect: "reachable" }]);
+    const value = JSON.stringify([{ from, to, expect: "reachable", ...more }]);
     for (const { _uuid } of txn.find("Transit_Switch", "name", "ts-hub"))
       txn.setKey("Transit_Switch", _uuid, "external_ids", "ovn-ic-assertions-hub", value);
   },
@@ -185,6 +185,18 @@ const PRIVATE = [
   [addSwitch("ts-red"), addSwitch("ts-green")],
   [...SERVICE, ...RED, attachPrivate("red", "ts-red"), attachPrivate("green", "ts-green")],
 ];
+/** The private switches ts-red and ts-green span both zones. Their routers have no networks. */
+const TWO_TENANTS = [
+  [addSwitch("ts-red"), addSwitch("ts-green")],
+  [
+    attachPrivate("red", "ts-red"),
+    attachPrivate("service", "ts-red"),
+    connect("blue", "ts-green", "169.254.2.22/24"),
+    connect("green", "ts-green", "169.254.2.33/24"),
+  ],
+];
+const addNetwork = (name: Name) => attach(name).slice(0, 1);
+const LINK = connect("red", "ts-green", "169.254.2.11/24");
 const GREEN_SILENT = setZoneOption("green", "ic-route-adv", "false");
 
 test.each<[string, Step[], Step[], { joins: string[]; pairs?: string[] }]>([
@@ -375,6 +387,43 @@ test.each<[string, Step[], Step[], { joins: string[]; pairs?: string[] }]>([
     [setOptions("red", tagged("a", "a,c"))],
     { joins: ["tag=a/tag=c"] },
   ],
+  ["linking two tenants without networks", TWO_TENANTS, [LINK], { joins: ["ts-green/ts-red"], pairs: [] }],
+  [
+    "linking two tenants with networks",
+    [...TWO_TENANTS, addNetwork("red"), addNetwork("green")],
+    [LINK],
+    { joins: ["ts-green/ts-red"], pairs: ["az1/red <> az2/green"] },
+  ],
+  [
+    "linking two tenants with an assertion for their only pair",
+    [...TWO_TENANTS, addNetwork("red"), addNetwork("green")],
+    [LINK, requirePath("az1/red", "az2/green")],
+    { joins: [] },
+  ],
+  [
+    "linking two tenants with an assertion for one of two pairs",
+    [...TWO_TENANTS, addNetwork("red"), addNetwork("green"), addNetwork("blue")],
+    [LINK, requirePath("az1/red", "az2/green")],
+    { joins: ["ts-green/ts-red"] },
+  ],
+  [
+    "removing a filter with an assertion that forbids the pair",
+    [RED, GREEN],
+    [setOptions("red"), requirePath("az1/red", "az2/green", { expect: "unreachable" })],
+    { joins: [RED_GREEN] },
+  ],
+  [
+    "changing another option of a port that already learns every tag",
+    [...TAGS, attach("gray", { "ic-route-tag": "d" })],
+    [setOptions("gray", { "ic-route-tag": "d", "ic-route-deny-adv": "10.9.0.0/16" })],
+    { joins: [] },
+  ],
+  [
+    "attaching a port without a tag rule while another port allows a foreign tag",
+    TAGS,
+    [attach("gray", { "ic-route-tag": "d" }), setOptions("red", tagged("a", "a,b"))],
+    { joins: ["az1/port=ts-hub-gray", "tag=a/tag=b"] },
+  ],
   ["a drain", [SERVICE, RED, BLUE, GREEN], [drain("red")], { joins: [], pairs: [] }],
   [
     "an undrain",
@@ -477,6 +526,19 @@ test.each<[string, Step[], Step, string[]]>([
     setOptions("gray", tagged("a", "a,c")),
     ["tag=a/tag=c"],
   ],
+  ...(
+    [
+      ["10.33.0.0/25", []],
+      ["10.34.0.0/25", ["tag=a/tag=c"]],
+      ["10.11.0.0/25", ["tag=a/tag=c"]],
+      [undefined, ["tag=a/tag=c"]],
+    ] as const
+  ).map(([to_prefix, joins]): [string, Step[], Step, string[]] => [
+    `allowing the peer's tag with an assertion for the prefix ${to_prefix}`,
+    [attach("service", tagged("d"))],
+    [setOptions("red", tagged("a", "a,c")), requirePath("az1/red", "az2/green", { to_prefix })],
+    [...joins],
+  ]),
   ["attaching a router of the peer's tenant", [], attach("gray", tagged("c")), []],
 ])("with the other tenants in a peer, %s needs the listed waivers", async (_, setup, change, joins) => {
   const { dumps, rows } = await buildHub([
@@ -510,4 +572,23 @@ test("the waiver of one join accepts no other, and many joins are accepted toget
   expect(joins.filter((join) => isWaived(join, ["join-domains:a/b1"]))).toEqual([joins[1]]);
   expect(joins.filter((join) => isWaived(join, ["join-domains"]))).toEqual(joins);
   expect(selectOverride(joins)).toEqual({ option: "allow", values: ["join-domains"] });
+});
+
+test.each<[string, Step[], Step, string]>([
+  ["a link", TWO_TENANTS, LINK, "joins the routing domains of ts-green (az1, az2) and ts-red (az1, az2)"],
+  [
+    "an open port",
+    TAGS,
+    attach("gray"),
+    "lets port ts-hub-gray in az1 learn the routes of 3 other tenants on ts-hub",
+  ],
+  [
+    "an open port next to one tenant",
+    [attach("red", tagged("a"))],
+    attach("gray", { "ic-route-tag": "d" }),
+    "lets port ts-hub-gray in az1 learn the routes of tenant a on ts-hub",
+  ],
+])("the join of %s names its tenants", async (_, setup, change, text) => {
+  const { domainJoins } = await planChange(await buildHub(setup), { edits: [change].flat() });
+  expect(domainJoins.map((join) => join.text)).toEqual([text]);
 });

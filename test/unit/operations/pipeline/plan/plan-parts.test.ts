@@ -136,6 +136,11 @@ test.each<[string, ChangeRequest, string[]]>([
     { edits: [setGateways("gw3")] },
     ["az1 controller", "az1 northd", "az1 gw3", "az2 controller", "az2 northd", "az2 gw2 sender"],
   ],
+  [
+    "a move that retires az2",
+    { edits: [setGateways("gw3")], retiredZones: ["az2"], awaitedControllers: ["az2"] },
+    ["az1 controller", "az1 northd", "az1 gw3"],
+  ],
   ["a new standby", { edits: [setGateways("gw1", "gw3")] }, ["az1 northd"]],
   [
     "a new standby that awaits the controllers",
@@ -254,6 +259,35 @@ test("the move of a gateway router is returned, unless another client has pinned
   );
 });
 
+test("a return removes a new pin, and ignores the other writes of the change", async () => {
+  const before = buildDeployment();
+  const setLabel = editAz1((txn) => txn.setKey("Logical_Router", LR1, "options", "label", "a"));
+  const edits = [ADD_TS2, setLabel, pinRouter("gw3")];
+  const { steps } = await planChange(before, { edits });
+  const move = { zone: "az1", port: "ts1-az1", from: "gw1", isPublished: true, peers: [], reverseArgv: null };
+  const returning = buildReturnEdits(steps, [{ ...move, rows: [LR1] }]);
+  expect(returning.map(({ database }) => database)).toEqual(["nb", "nb"]);
+  const { loadedZones } = await applyEdits(before, [...edits, ...returning]);
+  expect(loadedZones.get("az1")?.view.nb.Logical_Router.get(LR1)?.options).toEqual(new Map([["label", "a"]]));
+  const deleteRouter = editAz1((txn) => txn.delete("Logical_Router", LR1));
+  await expect(applyEdits(before, [deleteRouter, ...returning])).rejects.toThrow(
+    "another client has changed",
+  );
+});
+
+test("the reversal of a pinned router names its chassis instead of its unused priorities", async () => {
+  const { outcome } = await planChange(buildDeployment(), { edits: [setGateways("gw3")] });
+  const pinned = await applyEdits(buildDeployment(), [pinRouter("gw1")]);
+  const moves = listPortMoves(pinned, outcome?.diff ?? expect.unreachable());
+  expect(moves.map(({ reverseArgv }) => reverseArgv?.slice(-2))).toEqual([["--gateway", "gw1"]]);
+});
+
+test("an edit of a zone that is not configured is rejected", async () => {
+  await expect(applyEdits(buildDeployment(), [{ ...DETACH, zone: "az9" }])).rejects.toThrow(
+    "zone az9 is not configured",
+  );
+});
+
 test("a detachment is derived from the port that a change removes from IC-SB", async () => {
   const state = buildDeployment();
   const { outcome } = await planChange(state, { edits: [DETACH] });
@@ -278,6 +312,21 @@ test.each<[string, Mutation[], Partial<Detachment>, { learned: number; advertise
   ["a port that is still registered", [OLD], {}, { learned: 0, advertised: 0 }],
   ["another switch", [OLD, unregister], { transit: "ts2" }, { learned: 0, advertised: 0 }],
   ["another router", [runOvn("23.09.0"), unregister], { router: "lr9" }, { learned: 0, advertised: 0 }],
+  ["the router by name", [runOvn("23.09.0"), unregister], { router: "lr1" }, { learned: 1, advertised: 1 }],
+  ["a zone that is not configured", [OLD, unregister], { zone: "az9" }, { learned: 0, advertised: 0 }],
+  [
+    "a static route through the switch",
+    [
+      OLD,
+      unregister,
+      (fixture) =>
+        fixture.set("az1.nb", "Logical_Router_Static_Route", "10.0.2.1/24", {
+          external_ids: { "ic-learned-route": undefined },
+        }),
+    ],
+    {},
+    { learned: 0, advertised: 1 },
+  ],
   ["a withdrawn route via a remaining port", [OLD, unregister, withdraw], {}, { learned: 1, advertised: 1 }],
   [
     "a withdrawn route of unknown origin",
@@ -301,4 +350,21 @@ test.each<[string, Mutation[], Partial<Detachment>, { learned: number; advertise
     learned: countLearned(before) - countLearned(after),
     advertised: [...before.ic.icSb.Route].length - [...after.ic.icSb.Route].length,
   }).toEqual(expected);
+});
+
+test.each<[string, Mutation[]]>([
+  ["is registered", []],
+  ["is not registered yet", [unregister]],
+])("a router keeps its routes while its port on the switch %s", (_, mutations) => {
+  expect(
+    planLeftoverRouteRemoval(buildDeployment(OLD, ...mutations), [{ zone: "az1", transit: "ts1" }]),
+  ).toEqual([]);
+});
+
+test("the removal of leftover routes succeeds if another client has deleted the rows", async () => {
+  const before = await applyEdits(buildDeployment(OLD, unregister), [DETACH]);
+  const edits = planLeftoverRouteRemoval(before, [{ zone: "az1", transit: "ts1" }]);
+  const deleteRouter = editAz1((txn) => txn.delete("Logical_Router", LR1));
+  const after = await applyEdits(before, [deleteRouter, ...edits, ...edits]);
+  expect([...after.ic.icSb.Route].map(({ ip_prefix }) => ip_prefix)).toEqual(["10.0.2.1/24"]);
 });

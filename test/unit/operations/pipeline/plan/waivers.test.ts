@@ -5,6 +5,7 @@ import { planChange } from "#operations/pipeline/index";
 import {
   isWaived,
   listUnusedWaivers,
+  listWaivedZones,
   requireKnownWaivers,
   selectOverride,
 } from "#operations/pipeline/plan/waivers";
@@ -77,6 +78,8 @@ test.each([
   ["IC0650", "the check reports many kinds of faults"],
   ["IC9999:az1/lr1", "unknown reason"],
   ["az1/lr1", "unknown reason"],
+  ["unreachable-zone=az9", "unknown reason"],
+  ["cron-zone=az9", "unknown reason"],
 ])("the reason %s is rejected", (reason, message) => {
   expect(() => requireKnownWaivers(HEALTHY, [reason])).toThrow(message);
 });
@@ -96,3 +99,29 @@ test("the hint for many errors lists neither their identities nor their code", (
   const errors = Array.from({ length: 20 }, (_, i) => createError(`IC0403:az1/lr${i}`));
   expect(selectOverride(errors)).toEqual({ option: "allow" });
 });
+
+test("each form of a reason is accepted, and only one of them waives a zone", () => {
+  const allow = [
+    "join-domains",
+    "join-domains:a/b",
+    "cron-zone=az1",
+    "unreachable-zone=az2",
+    "IC0627",
+    "IC0650:az1/lr1",
+  ];
+  expect(() => requireKnownWaivers(HEALTHY, allow)).not.toThrow();
+  expect(listWaivedZones(allow)).toEqual(["az2"]);
+});
+
+test("an unused identity has no hint if every error is already waived", () => {
+  const allow = ["IC0627:az1/lr1/a", "IC0627:az1/lr2/a"];
+  expect(listUnusedWaivers([createError("IC0627:az1/lr1/a")], allow)).toMatchObject([{ hints: [] }]);
+});
+
+test.each(["IC0403:az1/lr", "join-domains:a/b"])(
+  "the hint for six errors lists their waivers %sN",
+  (prefix) => {
+    const values = Array.from({ length: 6 }, (_, i) => prefix + i);
+    expect(selectOverride(values.map(createError))).toEqual({ option: "allow", values });
+  },
+);

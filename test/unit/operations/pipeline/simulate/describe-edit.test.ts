@@ -25,6 +25,14 @@ test.each<[string, Fill, unknown[]]>([
     ["ts2", "ts3"].map((name) => ["insert", name, { name: { new: name } }]),
   ],
   [
+    "a placeholder for a new row without a name",
+    (txn) => txn.mutate("Transit_Switch", TS1, "ports", "insert", [txn.insert("Transit_Switch_Port", {})]),
+    [
+      ["update", "ts1", { ports: { added: ["new Transit_Switch_Port row"], removed: [] } }],
+      ["insert", "", {}],
+    ],
+  ],
+  [
     "only the changed keys of a map",
     (txn) => txn.setKey("Transit_Switch", TS1, "other_config", "subnet", "10.0.0.0/24"),
     [["update", "ts1", { "other_config:subnet": { old: null, new: "10.0.0.0/24" } }]],
@@ -72,4 +80,11 @@ test("an edit whose condition is not met is rejected", async () => {
     txn.insert("Transit_Switch", { name: "ts2" });
   };
   await expect(describeFill(fill)).rejects.toMatchObject({ code: "failed-precondition" });
+});
+
+test("the keys of a new map are sorted, so that their order does not change the digest", async () => {
+  const rows = await describeFill(
+    (txn) => void txn.insert("Transit_Switch", { name: "ts2", other_config: { b: "", a: "", c: "" } }),
+  );
+  expect(JSON.stringify(rows)).toContain('{"a":"","b":"","c":""}');
 });

@@ -1,11 +1,13 @@
 // Compares the predictions of the planner with states in which the controllers have done part of their work.
 import { assert, describe, expect, test } from "vitest";
+import type { DoctorFinding } from "#analysis/doctor/index";
+import { ConflictError, PreconditionError } from "#core/model/tables/database-edit";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { ChangeScope, PredictedOutcome } from "#operations/pipeline/plan/change";
 import { planChange } from "#operations/pipeline/plan/plan-change";
 import { SimulatedDeployment } from "#operations/pipeline/simulate/simulated-deployment";
 import { observeOutcome } from "#operations/pipeline/verify/observe-outcome";
-import { revisePrediction } from "#operations/pipeline/verify/own-effects";
+import { ChangeFootprint, revisePrediction } from "#operations/pipeline/verify/own-effects";
 import {
   listTransitScopes,
   listZoneScopes,
@@ -43,8 +45,14 @@ const addSwitch: Mutation = (fixture) => fixture.add("ic.nb", "Transit_Switch", 
 const preferGw3: Mutation = (fixture) => fixture.set("az1.nb", "Gateway_Chassis", "gw3", { priority: 20 });
 const follow: Mutation = (fixture) => fixture.set("az2.sb", "Port_Binding", "ts1-az1", { chassis: "gw3" });
 
-async function predict(change: Mutation): Promise<PredictedOutcome> {
-  const { outcome } = await planChange(build(), { edits: listEditsBetween(build(), build(change)) });
+const deletePort: Mutation = (fixture) =>
+  fixture
+    .drop("az1.nb", "Logical_Switch_Port", "ts1-az1")
+    .set("az1.nb", "Logical_Switch", "ts1", { ports: ["ts1-az2"] });
+
+async function predict(change: Mutation, ...setup: Mutation[]): Promise<PredictedOutcome> {
+  const before = build(...setup);
+  const { outcome } = await planChange(before, { edits: listEditsBetween(before, build(...setup, change)) });
   assert(outcome !== null);
   return outcome;
 }
@@ -141,6 +149,53 @@ describe("observeOutcome", () => {
     expect(errors).toContainEqual(expect.stringMatching(/^az1: .*lr1-ts1/));
   });
 
+  test("a zone that still binds a port without a published gateway is not outdated", async () => {
+    const unpublish: Mutation = (fixture) => fixture.set("ic.sb", "Port_Binding", "ts1-az1", { gateway: "" });
+    const observed = observe(build(preferGw3, bind(null), unpublish), await predict(preferGw3));
+    expect(observed.isPortOutdated).toBe(false);
+  });
+
+  test("a zone without a port on the switch need not follow a move", async () => {
+    const detachAz2: Mutation = (fixture) =>
+      fixture
+        .drop("ic.sb", "Port_Binding", "ts1-az2")
+        .drop("az2.nb", "Logical_Switch_Port", "ts1-az2")
+        .set("az2.nb", "Logical_Switch", "ts1", { ports: ["ts1-az1"] });
+    const observed = observe(build(preferGw3, bind("gw3"), publish, detachAz2), await predict(preferGw3));
+    expect(observed.isPortOutdated).toBe(false);
+  });
+
+  test.each([
+    [["az1", "az2"], false, ["no tunnel key has been allocated for transit switch ts2"]],
+    [["az1", "az2"], true, []],
+    [["az1"], false, []],
+  ] as const)(
+    "if RBAC restricts %j and a new switch has a key (%s), %j is pending",
+    async (zones, hasKey, texts) => {
+      const addKey: Mutation = (fixture) =>
+        hasKey &&
+        fixture.add("ic.sb", "Datapath_Binding", {
+          _uuid: "ts2",
+          transit_switch: "ts2",
+          tunnel_key: 16711690,
+        });
+      const live = build(addSwitch, addKey, (fixture) => fixture.enableRbac(...zones));
+      const { pending } = observe(live, await predict(addSwitch));
+      expect(pending.filter((text) => text.includes("tunnel key"))).toEqual(texts);
+    },
+  );
+
+  test("a new error of a row that the change has not touched is ignored", async () => {
+    const addInvalidOption: Mutation = (fixture) =>
+      fixture.set("az2.nb", "Logical_Router", "lr2", { options: { "ic-route-deny-adv": "10.9.0.0/33" } });
+    const live = await converge(build(addSwitch, addInvalidOption));
+    expect(observe(live, await predict(addSwitch))).toMatchObject({ pending: [], errors: [] });
+    const scopes = [{ zone: "az1", transit: "ts1", router: "lr1" }];
+    expect(observe(live, (await predictRemainingWork(live, { edits: [], scopes })).outcome).errors).toEqual(
+      [],
+    );
+  });
+
   test("the impact omits the effects of another change", async () => {
     const { impact, ...rest } = observe(
       await converge(build(addNetwork, addSwitch)),
@@ -180,6 +235,28 @@ describe("revisePrediction", () => {
     ["detects a reverted removal", stopAdvertising, [], "overwritten"],
   ])("%s", async (_, change, live, expected) => {
     expect(listChanges(await revisePrediction(build(...live), await predict(change)))).toEqual(expected);
+  });
+
+  test.each([
+    ["conflicts with its own result", new ConflictError("in use"), ["advertisement"]],
+    [
+      "can no longer be applied",
+      new PreconditionError("missing", { code: "failed" }),
+      ["advertisement", "learned-route"],
+    ],
+  ])("revises a prediction whose edit %s", async (_, error, expected) => {
+    const outcome = await predict(addNetwork);
+    const fill = () => {
+      throw error;
+    };
+    const steps = outcome.steps.map((step) => ({ ...step, edit: { ...step.edit, fill } }));
+    const live = build(addNetwork, setOption("az2", "ic-route-learn", "false"));
+    expect(listChanges(await revisePrediction(live, { ...outcome, steps }))).toEqual(expected);
+  });
+
+  test("drops the expectations of a retired zone", async () => {
+    const outcome = { ...(await predict(addNetwork)), retiredZones: ["az2"] };
+    expect(listChanges(await revisePrediction(build(addNetwork), outcome))).toEqual(["advertisement"]);
   });
 
   test("keeps the expectations of a zone that has become unreadable", async () => {
@@ -224,6 +301,40 @@ describe("predictRemainingWork", () => {
       ["az1", "az2"].map((zone) => `${zone}: transit switch ts2 has not been added`),
     ],
     ["no copy of another switch", [addSwitch], ROUTER, []],
+    [
+      "the zone's copy of a switch",
+      [addSwitch],
+      { zone: "az2" },
+      ["az2: transit switch ts2 has not been added"],
+    ],
+    ["nothing in an unknown zone", [stopAdvertising], { zone: "az9" }, []],
+    [
+      "the new address of the router's port",
+      [changeMac],
+      ROUTER,
+      expect.arrayContaining([
+        "az1: the IC-SB binding of port ts1-az1 has not been added",
+        "az2: remote port ts1-az1 has not been added",
+      ]),
+    ],
+    ["no address of another router's port", [changeMac], { zone: "az1", transit: "ts1" }, []],
+    [
+      "the removal of a deleted port",
+      [deletePort],
+      { zone: "az1", transit: "ts1" },
+      [
+        expect.stringMatching(/^az1: .* has not been removed/),
+        expect.stringMatching(/^az2: .* has not been removed/),
+      ],
+    ],
+    ["no deleted port of another switch", [deletePort], { zone: "az1", transit: "ts2" }, []],
+    ["no deleted port for a router", [deletePort], { ...ROUTER, router: "other" }, []],
+    [
+      "the removal of a route to a deleted port",
+      [deletePort, withdraw, (fixture) => fixture.drop("ic.sb", "Port_Binding", "ts1-az1")],
+      { zone: "az1", transit: "ts1" },
+      expect.arrayContaining([expect.stringMatching(/^az2: .* has not been removed \(and 1 more\)$/)]),
+    ],
   ])("awaits %s", async (_, mutations, scope, pending) => {
     expect((await recheck(build(...mutations), scope)).pending).toEqual(pending);
   });
@@ -235,6 +346,47 @@ describe("predictRemainingWork", () => {
   ])("for the scope %j, the pending claims are %j", async (scope, unclaimed) => {
     expect((await recheck(build(preferGw3), scope)).unclaimed).toEqual(unclaimed);
   });
+
+  test("awaits no claim of a disabled port", async () => {
+    const state = build(preferGw3, setRouterPort("lr1-ts1", { enabled: false }));
+    expect((await recheck(state, ROUTER)).unclaimed).toEqual([]);
+  });
+
+  /** Runs the recheck while ts1-az1 is unclaimed, and az2 also routes `prefix` through a port of az3. */
+  const recheckUnclaimed = async (prefix: string) => {
+    const addRouteToAz3: Mutation = (fixture) =>
+      fixture
+        .add("ic.sb", "Port_Binding", {
+          logical_port: "ts1-other",
+          transit_switch: "ts1",
+          availability_zone: "az3",
+          tunnel_key: 9,
+          address: "aa:aa:aa:aa:aa:09 169.254.100.9/24",
+        })
+        .add("ic.sb", "Availability_Zone", { name: "az3" })
+        .add("az2.nb", "Logical_Router_Static_Route", {
+          _uuid: "static",
+          ip_prefix: prefix,
+          nexthop: "169.254.100.9",
+        })
+        .set("az2.nb", "Logical_Router", "lr2", { static_routes: ["10.0.1.1/24", "static"] });
+    const unpublish: Mutation = (fixture) => fixture.set("ic.sb", "Port_Binding", "ts1-az1", { gateway: "" });
+    return recheck(await converge(build(bind(null), unpublish, unbindInAz2, addRouteToAz3)), ROUTER);
+  };
+
+  test.each([
+    ["192.168.0.0/16", false],
+    ["10.0.0.0/23", true],
+  ])(
+    "an unclaimed port takes traffic from an existing route to %s, which is an error: %s",
+    async (prefix, isError) => {
+      const { unclaimed, errors } = await recheckUnclaimed(prefix);
+      expect([unclaimed, errors.length > 0]).toEqual([
+        ["az1: gateway gw1 has not claimed port ts1-az1"],
+        isError,
+      ]);
+    },
+  );
 
   test("reports the errors of only the configured port", async () => {
     const state = await converge(build(setRouterPort("lr1-ts1", { networks: ["169.254.100.2/24"] })));
@@ -253,5 +405,47 @@ describe("predictRemainingWork", () => {
     });
     expect((await predictRemainingWork(state, { edits, retiredZones: ["az2"] })).unknownZones).toEqual([]);
     expect((await predictRemainingWork(state, { edits, scopes: [] })).outcome).toBeNull();
+  });
+});
+
+describe("ChangeFootprint", () => {
+  const setRouterOption: Mutation = (fixture) =>
+    fixture.set("az1.nb", "Logical_Router", "lr1", { options: { a: "b" } });
+  const labelSwitch: Mutation = (fixture) =>
+    fixture.set("ic.nb", "Transit_Switch", "ts1", { external_ids: { a: "b" } });
+  const measure = async (change: Mutation) => new ChangeFootprint(build(change), await predict(change));
+
+  test.each<[string, Mutation, string, boolean]>([
+    ["a move", preferGw3, "az2 sb Port_Binding ts1-az1", true],
+    ["a move", preferGw3, "az1 nb Logical_Router_Port lr1-ts1", true],
+    ["a move", preferGw3, "az2 nb Logical_Router_Port lr1-ts1", false],
+    ["a new address", changeMac, "az2 icSb Port_Binding ts1-az1", true],
+    ["a new switch", addSwitch, "az1 icNb Transit_Switch ts2", true],
+    ["a new switch", addSwitch, "az1 sb Transit_Switch ts2", false],
+    ["a label of a switch", labelSwitch, "az1 icNb Transit_Switch ts1", false],
+    ["an option", setRouterOption, "az1 nb Logical_Router lr1", true],
+  ])("decides whether %s causes a problem (case %$)", async (_, change, reference, expected) => {
+    const [zone, database, table, name] = reference.split(" ");
+    const finding = { zone, rows: [{ database, table, name }] } as unknown as DoctorFinding;
+    expect((await measure(change)).includesProblem(finding)).toBe(expected);
+  });
+
+  test.each<[string, Mutation, boolean[]]>([
+    ["an option of lr1", setRouterOption, [true, true, false, false]],
+    ["an option of az1", setOption("az1", "a", "b"), [true, false, false, false]],
+    ["a route tag", tagRoutes, [true, false, false, false]],
+    ["a move", preferGw3, [true, false, false, true]],
+    ["a new address", changeMac, [true, false, false, true]],
+    ["a new switch", addSwitch, [false, false, false, false]],
+  ])("selects the routes, NAT rules and gateways that %s can affect", async (_, change, expected) => {
+    const footprint = await measure(change);
+    const entry = { zone: "az1", name: "ts1-az1" };
+    expect([
+      footprint.includesRule({ ...entry, kind: "learned-route", router: "other", transitSwitch: "ts1" }),
+      footprint.includesRule({ ...entry, kind: "nat", router: "lr1" }),
+      footprint.includesRule({ ...entry, kind: "port", transitSwitch: "ts1" }),
+      footprint.includesGateway({ ...entry, kind: "gateway" }),
+    ]).toEqual(expected);
+    expect(footprint.includesGateway({ ...entry, kind: "port" })).toBe(false);
   });
 });

@@ -140,6 +140,22 @@ describe("results", () => {
       { move: LAGGING, fallback: FALLBACK, rollback: { isRestored: false, findings: [problem("kept")] } },
       ["peer", "kept", "advice"],
     ],
+    [
+      "an error and a lagging peer",
+      "rolled-back",
+      { rows: ERROR, move: LAGGING, fallback: FALLBACK, rollback: RESTORED },
+      ["restored"],
+    ],
+    [
+      "outdated flows of a change without effects",
+      "pending",
+      {
+        policy: { prediction: "empty" },
+        flows: { pending: [problem("flows")], unverified: [] },
+        recheck: ERROR,
+      },
+      ["flows"],
+    ],
     ["a lasting error", "failed", { rows: ERROR, manualSteps: MANUAL_STEPS }, ["error"]],
     [
       "a late error of a change without effects",
@@ -187,6 +203,14 @@ describe("results", () => {
   ])("reports %s as %s", (_, result, scenario, texts) => {
     const verification = verify(scenario);
     expect([verification.result, verification.findings.map(({ text }) => text)]).toEqual([result, texts]);
+  });
+
+  test("omits the peers of a change that fails after its flows were confirmed", () => {
+    const scenario = { policy: { prediction: "empty" }, peers: ["az3"] } as const;
+    expect([verify(scenario).peers, verify({ ...scenario, recheck: ERROR }).peers]).toEqual([
+      ["az3"],
+      undefined,
+    ]);
   });
 
   test("mentions the underlay only after a complete move", () => {
