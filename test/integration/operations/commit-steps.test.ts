@@ -7,7 +7,7 @@ import { openSession } from "#operations/index";
 import { commitEdit } from "#operations/pipeline/commit/commit-edit";
 import { commitStep, rollBackStep } from "#operations/pipeline/commit/commit-steps";
 import { planChange } from "#operations/pipeline/plan/plan-change";
-import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
+import { WAIT_TIMEOUT_MS, waitUntil } from "#test/harness/wait";
 
 type Edit = DatabaseEdit<"icNb">;
 
@@ -93,4 +93,26 @@ test("a transaction that the server rejects twice in the same way fails", async 
   });
   await expect(writing).rejects.toThrow("the server rejected the transaction");
   expect(attempts).toBe(2);
+});
+
+test("a step continues as soon as another client creates its mandatory prerequisite", async () => {
+  const { plan, write, listSwitches } = await startSession();
+  let checks = 0;
+  const prerequisite: Edit["fill"] = (txn) => {
+    checks++;
+    addSwitch("first")(txn);
+  };
+  const step = await plan(addSwitch("second"), { prerequisite, prerequisiteError: "no controller" });
+  checks = 0;
+  const committing = step.commit();
+  await waitUntil(() => checks > 0, "the step has checked its prerequisite");
+  await write(addSwitch("first"));
+  await committing;
+  expect(listSwitches()).toEqual(["first", "second"]);
+});
+
+test("a rollback throws an unexpected error", async () => {
+  const { plan } = await startSession();
+  const step = await plan(addSwitch("ts1"), { rollback: () => expect.unreachable("bug") });
+  await expect(step.rollBack()).rejects.toThrow("bug");
 });

@@ -67,6 +67,16 @@ test("the conditions for ports, routers, peers and mislabelled zones describe th
     ],
   );
 
+  const unlabelled = { ...endpoints, zones: withPeer.zones.map((zone) => ({ ...zone, name: null })) };
+  await expectResults(unlabelled, { routes: [route("10.0.2.0/24", "az9")] }, [
+    'missing: the NB configured for zone az9 has NB_Global.name "az1"',
+  ]);
+  const lostNb = { remotes: "unix:/nonexistent/db.sock", tls: {} };
+  for (const zones of [[], [{ name: "az2", nb: null, sb: null }], [{ name: "az1", nb: lostNb, sb: null }]])
+    await expect(expectResults({ ...endpoints, zones }, { routes }, [])).rejects.toMatchObject({
+      code: "unknown-zone",
+    });
+
   const withoutSb = { ...endpoints, zones: withPeer.zones.map((zone) => ({ ...zone, sb: null })) };
   await expectResults(withoutSb, { zones: ["az1"] }, [
     "unknown: cannot check zone az1: its SB is not configured",

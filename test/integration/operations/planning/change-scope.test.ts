@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import type { ChangeRequest } from "#operations/pipeline/index";
+import { ChangeSession } from "#operations/pipeline/index";
 import { readChangeScope } from "#operations/pipeline/plan/change-scope";
 import { ComponentProbe } from "#operations/pipeline/plan/probe-components";
 import { fixtureUuid } from "#test/harness/memory/memory-zone";
@@ -37,6 +38,38 @@ test.each<[string, ChangeRequest, string[] | null]>([
   const scope = await readChangeScope(await deployment.openSession(), request);
   if (scope === "outdated") expect.unreachable();
   expect(scope && [...new Set(scope.switches)]).toEqual(switches);
+});
+
+const ADD_ROUTER: DatabaseEdit<"nb"> = {
+  database: "nb",
+  zone: "az1",
+  fill: (txn) => void txn.insert("Logical_Router", { name: "new" }),
+};
+
+test.each([
+  ["an edit of a port", PORT_EDIT, false],
+  ["an edit of a zone's options", setOption("NB_Global", "NB_Global"), true],
+  ["a new router", ADD_ROUTER, true],
+])(
+  "in a session on one domain, %s reads all domains only if it affects them",
+  async (_, edit, isOutdated) => {
+    const { endpoints, timeout } = await (await createDeployment(addTransitSwitch("ts2"))).openSession();
+    await using session = await ChangeSession.open(endpoints, { timeout, domains: { switches: ["ts1"] } });
+    const scope = await readChangeScope(session, { edits: [edit] });
+    expect([scope === "outdated", session.deployment().scope === null]).toEqual([isOutdated, isOutdated]);
+  },
+);
+
+test.each([
+  ["from", ["ts1", "ts2"]],
+  ["to", ["ts1", "ts2"]],
+  ["neither", ["ts1"]],
+])("a switch whose assertion names the edited router as %s end gives the scope %j", async (end, switches) => {
+  const [from, to] = ["from", "to"].map((key) => (key === end ? "az1/lr1" : "az2/other"));
+  const external_ids = { "ovn-ic-assertions-hub": JSON.stringify([{ from, to, expect: "unreachable" }]) };
+  const deployment = await createDeployment(addTransitSwitch("ts2", { external_ids }));
+  const scope = await readChangeScope(await deployment.openSession(), { edits: [PORT_EDIT] });
+  expect(scope !== "outdated" && [...new Set(scope?.switches)].sort()).toEqual(switches);
 });
 
 test("the probe reports the stopped processes of a change, and omits an unknown chassis", async () => {

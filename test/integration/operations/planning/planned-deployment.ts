@@ -30,6 +30,9 @@ import { addColumns } from "#test/unit/operations/snapshot/ic-databases";
 const DATABASES = ["icNb", "icSb", "nb", "sb", "nb", "sb"] as const;
 const LABELS = ["ic.nb", "ic.sb", "az1.nb", "az1.sb", "az2.nb", "az2.sb"];
 
+/** An endpoint at which no server listens. */
+export const MISSING_SERVER = { remotes: "unix:/nonexistent/db.sock", tls: {} };
+
 /** The problems that every plan has, because neither a controller nor ovn-northd is connected to the servers. */
 const STOPPED_COMPONENT =
   /^(the controller|ovn-northd|ovn-controller on gateway \S+) .*; the (change|gateway) /;
