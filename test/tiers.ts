@@ -57,7 +57,6 @@ const TOO_SLOW = [
   "test/unit/analysis/monitoring/every-check.test.ts",
   "test/unit/analysis/reachability/every-pair.test.ts",
   "test/unit/analysis/reachability/gateway-moves.test.ts",
-  "test/unit/analysis/reachability/meshes.test.ts",
   "test/unit/analysis/reachability/traffic-classes.test.ts",
   "test/unit/analysis/repeated-rows.test.ts",
   "test/unit/core/sync/scheduler/liveness.test.ts",

@@ -18,106 +18,16 @@ import type { PortBinding } from "#core/schema/sb";
 import { runSteps } from "#core/util/steps";
 import { listRoutingDomains } from "#deployment/domains/routing-domains";
 import { listZoneTransitPorts } from "#deployment/ports/resolved-ports";
-import { DeploymentState } from "#deployment/state/deployment-state";
+import type { DeploymentState } from "#deployment/state/deployment-state";
 import { expectPredictionOfEveryPair, traceEveryPair } from "#test/harness/analysis/every-pair";
 import { createRandom, pickRandom } from "#test/harness/random";
-import { addChassis, setEncapType } from "#test/unit/deployment/gateway-mutations";
-import type { DeploymentFixture } from "../doctor/deployment-fixture.ts";
-import type { HubRouter } from "./hub-fixture.ts";
+import { addChassis } from "#test/unit/deployment/gateway-mutations";
+import type { Layout, Picker } from "./gateway-layouts.ts";
+import { GATEWAYS, LAYOUTS } from "./gateway-layouts.ts";
 import { buildHubFixture, convergeFixture } from "./hub-fixture.ts";
-import { createTenantRouter, generateHubStates, generateRouter } from "./random-hubs.ts";
+import { generateHubStates, generateRouter } from "./random-hubs.ts";
 
 const COUNT = Number(process.env.OVSDB_TEST_RULE_SETS ?? 2);
-const GATEWAYS = ["gw1", "gw3", "gw4"];
-
-type Picker = <T>(...values: T[]) => T;
-
-interface Layout {
-  /** The rules of tenant I's router in az1, whose network is 10.I.1.0/24. */
-  readonly rules?: (i: number, pick: Picker) => Partial<HubRouter>;
-  readonly mutate?: (fixture: DeploymentFixture, pick: Picker) => unknown;
-  readonly regressionSeeds?: readonly number[];
-}
-
-function configure(fixture: DeploymentFixture, name: string, config: Record<string, string>): void {
-  fixture.set("az1.sb", "Chassis", name, { other_config: { "is-interconn": "true", ...config } });
-}
-
-function addVxlan(fixture: DeploymentFixture, name: string, zone: 1 | 2): void {
-  const encap = { _uuid: `${name}-vxlan`, type: "vxlan", ip: `10.254.${zone}.${name.at(-1)}` };
-  const encaps = [name, encap._uuid];
-  for (const sb of ["az1.sb", "az2.sb"] as const)
-    fixture.add(sb, "Encap", { ...encap, chassis_name: name }).set(sb, "Chassis", name, { encaps });
-  fixture.add("ic.sb", "Encap", { ...encap, gateway_name: name }).set("ic.sb", "Gateway", name, { encaps });
-}
-
-const LAYOUTS: Record<string, Layout> = {
-  "VMs on the gateways": {},
-  NAT: {
-    rules: (i, pick) => ({
-      nat: [
-        {
-          external_ip: `169.254.1.${100 + i}`,
-          ...pick(
-            { type: "snat", logical_ip: `10.${i}.1.0/24` },
-            { type: "dnat_and_snat", logical_ip: `10.${i}.1.10` },
-          ),
-        },
-      ],
-    }),
-  },
-  "stateful ACLs": {
-    rules: (_, pick) => ({
-      acls: [
-        { direction: "from-lport", priority: 2, match: "ip4", action: "allow-related" },
-        { direction: "to-lport", priority: 1, match: pick("ip4", "udp"), action: "drop" },
-      ],
-    }),
-  },
-  "load balancers": {
-    rules: (i) => ({
-      load_balancer: [{ name: `lb${i}`, vips: { [`10.${i}.1.80:80`]: `10.${i}.1.10:81,10.${i}.2.10:81` } }],
-    }),
-  },
-  "packet marks": {
-    rules: () => ({ policies: [{ priority: 1, match: "ip4", action: "allow", options: { pkt_mark: "1" } }] }),
-    mutate: (fixture, pick) => configure(fixture, pick(...GATEWAYS), { "datapath-type": "netdev" }),
-  },
-  "bridged redirection": { rules: () => ({ transitOptions: { "redirect-type": "bridged" } }) },
-  "ACLs at the router ports": {
-    rules: () => ({
-      acls: [{ direction: "from-lport", priority: 1, match: "ip4", action: "allow-related" }],
-    }),
-    mutate: (fixture) =>
-      fixture.set("az1.nb", "Logical_Switch_Port", "r1-1-s0", {
-        options: { "router-port": "r1-1-p0", enable_router_port_acl: "true" },
-      }),
-  },
-  "bridge mappings": {
-    rules: () => ({ hasUplink: true, static_routes: [{ ip_prefix: "10.9.0.0/16", nexthop: "192.0.2.254" }] }),
-    mutate: (fixture, pick) => configure(fixture, pick(...GATEWAYS), { "ovn-bridge-mappings": "other:br0" }),
-  },
-  "transport zones": {
-    mutate: (fixture, pick) => {
-      fixture.set("az1.sb", "Chassis", "gw2", { transport_zones: ["a", "b"] });
-      for (const name of [...GATEWAYS, "hv5"])
-        fixture.set("az1.sb", "Chassis", name, { transport_zones: pick(["a"], ["b"], ["a", "b"]) });
-    },
-  },
-  "mixed encapsulations": {
-    // Only some of the paths between two routers use a moved port.
-    regressionSeeds: [309],
-    mutate: (fixture, pick) => {
-      setEncapType("gw3", "vxlan")(fixture);
-      addVxlan(fixture, "gw2", 2);
-      addVxlan(fixture, pick("gw1", "gw4"), 1);
-    },
-  },
-  "missing tunnels": {
-    mutate: (fixture, pick) =>
-      fixture.set(pick("az1.sb", "az2.sb"), "Encap", "gw4", { ip: pick("10.255.1.99", "fd00::4") }),
-  },
-};
 
 async function generateDeployment(
   random: () => number,
@@ -226,37 +136,5 @@ test.each(Array.from({ length: 2 * COUNT }, (_, seed) => seed))(
   async (seed) => {
     const [state] = await generateHubStates("mesh", seed);
     expectPredictedDependencies(state);
-  },
-);
-
-test.each([
-  { rules: "stateful ACLs", host: "hv5", isTraced: false },
-  { rules: "stateful ACLs", host: "gw1", isTraced: false },
-  { rules: "NAT", host: "hv5", isTraced: false },
-  { rules: "NAT", host: "gw1", isTraced: true },
-  { rules: "load balancers", host: "hv5", isTraced: false },
-  { rules: "load balancers", host: "gw3", isTraced: true },
-])(
-  "a failover from gw1 to gw3 with $rules and a VM on $host traces paths: $isTraced",
-  async ({ rules, host, isTraced }) => {
-    const pick: Picker = (...values) => pickRandom(createRandom(0), values);
-    const fixture = buildHubFixture({
-      1: [{ ...createTenantRouter("mesh", 1, 1), ...LAYOUTS[rules]?.rules?.(1, pick) }],
-      2: [createTenantRouter("mesh", 2, 1)],
-    });
-    addChassis("gw3", "registered")(fixture);
-    addChassis("hv5", "hypervisor")(fixture);
-    fixture.set("az1.sb", "Port_Binding", "r1-1-s0-host", { chassis: host });
-    const { dumps, rows } = (await convergeFixture(fixture)).getState();
-    const state = new DeploymentState(dumps, rows);
-    const moves = [...state.zones.values()]
-      .slice(0, 1)
-      .flatMap((zone) => listZoneTransitPorts(state, zone))
-      .map((port) => ({ port, active: "gw1", standby: "gw3" }));
-    expect(moves).toHaveLength(1);
-    runSteps(findFailoverLosses(state, moves));
-    // A pair that the failover has traced takes no further step.
-    const countSteps = (probed: DeploymentState) => [...getProbedPairs(probed)].length;
-    expect(countSteps(state) < countSteps(new DeploymentState(dumps, rows))).toBe(isTraced);
   },
 );

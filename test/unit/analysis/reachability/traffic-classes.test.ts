@@ -1,4 +1,4 @@
-// Compares the classes of traffic with a trace of every packet, and counts the traces. Other tests compare `trace` with
+// Compares the classes of traffic with a trace of every packet. Other tests compare `trace` with
 // real packets. OVSDB_TEST_RULE_SETS sets the number of random deployments.
 import { expect, test } from "vitest";
 import type { PathEnd } from "#analysis/reachability/ends/networks";
@@ -6,71 +6,12 @@ import { decodeAddress } from "#analysis/reachability/packets/encoding";
 import { getProbedPairs, traceInStates } from "#analysis/reachability/probed-paths";
 import type { ProbeResult } from "#analysis/reachability/probes/probes";
 import { runSteps } from "#core/util/steps";
-import { DeploymentState, withMemoization } from "#deployment/state/deployment-state";
+import { withMemoization } from "#deployment/state/deployment-state";
 import { createRandom, pickRandom } from "#test/harness/random";
-import { DeploymentFixture } from "../doctor/deployment-fixture.ts";
+import type { ZoneRules } from "./subnet-fixture.ts";
+import { buildDeployment, countTraces, range } from "./subnet-fixture.ts";
 
 type Row = Readonly<Record<string, unknown>>;
-type ZoneRules = Partial<Record<"policies" | "nat" | "static_routes" | "load_balancer" | "acls", Row[]>>;
-
-const range = (length: number) => Array.from({ length }, (_, i) => i);
-const ROUTER_TABLES = {
-  policies: "Logical_Router_Policy",
-  nat: "NAT",
-  static_routes: "Logical_Router_Static_Route",
-  load_balancer: "Load_Balancer",
-} as const;
-
-/** Gives the router of zone N the networks 10.N.I.0, and a static route to the other zone. */
-function buildDeployment(
-  count: number,
-  length: number,
-  getRules: (zone: 1 | 2) => ZoneRules,
-  isDistinct = false,
-) {
-  const fixture = new DeploymentFixture();
-  let added = 0;
-  for (const n of [1, 2] as const) {
-    const [nb, router] = [`az${n}.nb`, `lr${n}`] as const;
-    const add = (table: string, rows: readonly Row[] = []) =>
-      rows.map((row) => {
-        fixture.add(nb, table, { _uuid: `row${++added}`, ...row });
-        return `row${added}`;
-      });
-    fixture.drop(nb, "Logical_Router_Port", `${router}-ls1`).drop(nb, "Logical_Router_Static_Route");
-    const rules = getRules(n);
-    rules.static_routes = [
-      { ip_prefix: `10.${3 - n}.0.0/16`, nexthop: `169.254.100.${3 - n}` },
-      ...(rules.static_routes ?? []),
-    ];
-    for (const i of range(count))
-      fixture
-        .add(nb, "Logical_Router_Port", {
-          name: `r${i}`,
-          mac: "02:00:00:00:00:01",
-          networks: [`10.${n}.${i}.1/${length}`],
-          options: isDistinct ? { gateway_mtu: `${1000 + i}` } : {},
-        })
-        .add(nb, "Logical_Switch_Port", {
-          name: `s${i}`,
-          type: "router",
-          addresses: ["router"],
-          options: { "router-port": `r${i}` },
-        })
-        .add(nb, "Logical_Switch", {
-          name: `net${i}`,
-          ports: [`s${i}`],
-          acls: i === 2 ? [] : add("ACL", rules.acls),
-        });
-    fixture
-      .add(nb, "Gateway_Chassis", { name: "gateway", chassis_name: `gw${n}` })
-      .set(nb, "Logical_Router_Port", `${router}-ts1`, { gateway_chassis: ["gateway"] })
-      .set(nb, "Logical_Router", router, { ports: [`${router}-ts1`, ...range(count).map((i) => `r${i}`)] });
-    for (const column of ["policies", "nat", "static_routes", "load_balancer"] as const)
-      fixture.set(nb, "Logical_Router", router, { [column]: add(ROUTER_TABLES[column], rules[column]) });
-  }
-  return new DeploymentState(fixture.dumps);
-}
 
 function generateRules(random: () => number, n: number): ZoneRules {
   const pick = <T>(...values: T[]) => pickRandom(random, values);
@@ -167,40 +108,6 @@ test.each(range(Number(process.env.OVSDB_TEST_RULE_SETS ?? 1)))(
   },
 );
 
-function countTraces(deployment: DeploymentState): number {
-  return runSteps(getProbedPairs(deployment)).flatMap(({ classes }) =>
-    classes.flatMap(({ probes }) => probes),
-  ).length;
-}
-
-test("50 source policies behind an allow policy need one trace in each direction", () => {
-  const reroute = (n: number) =>
-    range(50).map((i) => ({
-      priority: 1,
-      match: `ip4.src == 10.${n}.0.${i + 2}`,
-      action: "reroute",
-      nexthops: [`10.${n}.0.${i + 100}`],
-    }));
-  const allow = { priority: 2, match: "ip4.dst == 10.0.0.0/8", action: "allow" };
-  expect(countTraces(buildDeployment(1, 24, (n) => ({ policies: [allow, ...reroute(n)] })))).toBe(2);
-});
-
-test("50 allow ACLs for different hosts and ports, and a drop ACL, need two traces in each direction", () => {
-  const allow = (n: number) =>
-    range(50).map((i) => ({
-      direction: "to-lport",
-      priority: 2 + i,
-      match: `ip4.dst == 10.${n}.0.${i + 2} && tcp.dst == ${i + 1}`,
-      action: "allow-related",
-    }));
-  const drop = { direction: "to-lport", priority: 1, match: "ip4", action: "drop" };
-  expect(countTraces(buildDeployment(1, 24, (n) => ({ acls: [...allow(n), drop] })))).toBe(4);
-});
-
-test("30 distinct networks in each zone need 59 traces for the 900 paths of a direction", () => {
-  expect(countTraces(buildDeployment(30, 24, () => ({}), true))).toBe(2 * 59);
-});
-
 test("the number of traces is linear in the floating IPs on the transit ports", () => {
   const count = (size: number) =>
     countTraces(
@@ -213,16 +120,4 @@ test("the number of traces is linear in the floating IPs on the transit ports", 
       })),
     );
   expect(count(4) + count(12)).toBe(2 * count(8));
-});
-
-test.each([
-  ["vm1", false],
-  ["s0", true],
-])("a path between networks evaluates an ACL for port %s: %s", (port, isEvaluated) => {
-  const acl = { direction: "to-lport", priority: 1, match: `outport == "${port}" && tcp`, action: "drop" };
-  const state = buildDeployment(1, 24, () => ({ acls: [acl] }));
-  const lookups = runSteps(getProbedPairs(state))
-    .flatMap(({ classes }) => classes.flatMap(({ probes }) => probes))
-    .flatMap((probe) => traceInStates(probe, [[0, state]]).lookups.flatMap((traced) => traced.lookups));
-  expect(lookups.some(({ table }) => table.kind === "rules")).toBe(isEvaluated);
 });
