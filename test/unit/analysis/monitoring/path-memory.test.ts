@@ -11,6 +11,7 @@ const build = () => addRoutedNetworks(createDeploymentWithVms(), [NETWORK]);
 const STATES = {
   working: build,
   closed: () => addPolicy(build(), { match: `ip4.dst == ${NETWORK}`, action: "drop" }),
+  narrowed: () => addPolicy(build(), { match: `ip4.dst == ${NETWORK} && tcp.dst == 22`, action: "drop" }),
   removed: () => build().set("az2.sb", "Port_Binding", "vm2", { chassis: null }),
   unknown: () => addPolicy(build(), { match: `ip4.dst == ${NETWORK}`, action: "jump" }),
 };
@@ -48,4 +49,10 @@ test.each<[State[]]>([[["unknown"]], [["closed", "working"]]])(
 
 test("an outage ends when its paths work again", () => {
   expect(findLoss("closed", "working")).toBeUndefined();
+});
+
+test("a narrowed loss does not continue an outage", () => {
+  const loss = findLoss("closed", "narrowed");
+  expect(loss).toMatchObject({ grade: "narrowed", wasStopped: false });
+  expect(loss?.startedAt).toBeGreaterThan(findLoss("closed")?.startedAt ?? Infinity);
 });

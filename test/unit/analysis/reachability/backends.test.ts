@@ -7,6 +7,7 @@ import { addShop, addShopHealthCheck, drainFixtureZone } from "../doctor/cases/l
 import type { DeploymentFixture } from "../doctor/deployment-fixture.ts";
 import { createDeploymentWithVms } from "../trace/fixtures.ts";
 import { addAcl, formatPaths, setRoutes } from "./fixtures.ts";
+import { Layout } from "./layout.ts";
 
 function listLosses({ dumps }: DeploymentFixture): string[] {
   const losses = findBackendLosses(new DeploymentState(dumps));
@@ -139,3 +140,56 @@ test.each([
     expect(toVip.map((group) => group.verdict)).toEqual([verdict]);
   },
 );
+
+function listTraces({ dumps }: DeploymentFixture): string[] {
+  return findBackendLosses(new DeploymentState(dumps)).map(
+    ({ direction, trace }) => `${direction} ${trace?.join(" ")}`,
+  );
+}
+
+const disableBackendZone = ({ fixture }: Layout) =>
+  fixture.set("az2.nb", "Logical_Router_Port", "lr2-ts1", { enabled: false });
+
+test.each([
+  ["10.9.9.9", "10.0.2.10", "tcp", ["requests az1/10.0.1.2%lr1 10.9.9.9"]],
+  ["10.9.9.9:53", "10.0.2.10:53", "udp", ["requests az1/10.0.1.2%lr1 10.9.9.9 --udp=53"]],
+  ["10.9.9.9:53", "10.0.2.10:53", "sctp", []],
+  ["invalid", "10.0.2.10", "tcp", []],
+  ["[fd00::9]:80", "[fd02::10]:80", "tcp", []],
+])("the VIP %s with the unreachable backend %s and %s loses %j", (vip, backend, protocol, expected) => {
+  expect(listTraces(disableBackendZone(new Layout().vip("az1/lr1", vip, backend, protocol)))).toEqual(
+    expected,
+  );
+});
+
+test("a VIP of a switch loses only the requests from that switch", () => {
+  const fixture = disableBackendZone(new Layout().connect("az1/lr1", "ls3", "10.0.3.1/24"))
+    .add("az1.nb", "Load_Balancer", { name: "lb", vips: { "10.9.9.9": "10.0.2.10" } })
+    .set("az1.nb", "Logical_Switch", "ls3", { load_balancer: ["lb"] });
+  expect(listTraces(fixture)).toEqual(["requests az1/10.0.3.2%lr1 10.9.9.9"]);
+});
+
+test("clients with equal losses at one VIP are traced only once for a similar VIP", () => {
+  const layout = new Layout()
+    .connect("az1/lr1", "ls3", "10.0.3.1/24")
+    .vip("az1/lr1", "10.9.9.8", "10.0.2.10")
+    .vip("az1/lr1", "10.9.9.9", "10.0.2.10");
+  expect(listTraces(disableBackendZone(layout))).toHaveLength(3);
+});
+
+test.each<[string, number, (layout: Layout) => Layout]>([
+  ["a network of VMs", 1, (layout) => layout.connect("az1/lr1", "ls3", "10.0.3.1/24")],
+  ["a physical network", 0, (layout) => layout.uplink("az1/lr1", "ls3", "10.0.3.1/24")],
+  [
+    "a network that both zones have",
+    0,
+    (layout) => layout.connect("az1/lr1", "ls3", "10.0.3.1/24").connect("az2/lr2", "ls3", "10.0.3.1/24"),
+  ],
+])("without a return route, %s has %i losses of replies", (_, count, change) => {
+  const { fixture } = change(new Layout().vip("az1/lr1", "10.9.9.9", "10.0.2.10"));
+  expect(listTraces(fixture)).toEqual(Array(count).fill("replies az1/10.0.3.2%lr1 10.9.9.9"));
+});
+
+test("an unprobed backend on no known network is not a loss", () => {
+  expect(listLosses(addShopHealthCheck(addShop(createDeploymentWithVms(), "10.0.7.10:80")))).toEqual([]);
+});

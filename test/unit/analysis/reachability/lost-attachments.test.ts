@@ -1,9 +1,11 @@
 /** Tests that the paths of a port that has lost its chassis or its switch port are broken, and still counted. */
 import { expect, test } from "vitest";
-import { analyzeReachability } from "#analysis/reachability/index";
+import { analyzeReachability, findDeclaredChassisFault } from "#analysis/reachability/index";
 import { compareReachability } from "#analysis/reachability/reachability";
+import { listDeclaredPorts } from "#deployment/ports/resolved-ports";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { expectPredictionOfEveryPair } from "#test/harness/analysis/every-pair";
+import { addChassis, addTransitRouterPort } from "#test/unit/deployment/gateway-mutations";
 import type { DeploymentFixture } from "../doctor/deployment-fixture.ts";
 import { createDeploymentWithVms } from "../trace/fixtures.ts";
 
@@ -46,5 +48,25 @@ test("a transit switch port that is declared without a chassis breaks no path", 
   expect(listVerdicts(declarePort("", "router")).map(([verdict]) => verdict)).toEqual([
     "reachable",
     "reachable",
+  ]);
+});
+
+test.each([
+  ["", "port tr1-a on tr1 has no gateway: no chassis is set"],
+  ["gw9", "port tr1-a on tr1 has no gateway: no zone has a gateway named gw9"],
+  ["hv8", "port tr1-a on tr1 has no gateway: chassis hv8 is not a gateway"],
+  ["gw3", undefined],
+  ["gw1", undefined],
+])("a transit router port on the chassis %j has the fault %j", (chassis, expected) => {
+  const fixture = createDeploymentWithVms();
+  for (const mutate of [
+    addChassis("hv8", "hypervisor"),
+    addChassis("gw3", "unregistered"),
+    addTransitRouterPort,
+  ])
+    mutate(fixture);
+  const state = toState(fixture.set("ic.nb", "Transit_Router_Port", "tr1-a", { chassis }));
+  expect(listDeclaredPorts(state).map((port) => findDeclaredChassisFault(state, port)?.text)).toEqual([
+    expected,
   ]);
 });

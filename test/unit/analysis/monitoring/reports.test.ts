@@ -1,0 +1,163 @@
+/** Tests the views of a monitor's report. */
+import { expect, test } from "vitest";
+import type { DoctorFinding } from "#analysis/doctor/index";
+import {
+  buildMonitorDiagnosis,
+  FindingOnsets,
+  FindingTracker,
+  listComponentStates,
+  listDatabaseStates,
+  listStateFaults,
+  listZoneStates,
+} from "#analysis/monitoring/index";
+import type { HealthSummary } from "#analysis/monitoring/shards/health-summary";
+import { countByVerdict } from "#analysis/paths/summary";
+import { DeploymentState } from "#deployment/state/deployment-state";
+import { buildUnreachable } from "#test/unit/deployment/state/dump-fixtures";
+import { DeploymentFixture, STOPPED } from "../doctor/deployment-fixture.ts";
+import { createGroup } from "../paths/fixtures.ts";
+import { createFinding, createReport } from "./summary-fixtures.ts";
+
+type Gap = HealthSummary["skipped"][number];
+
+const GAP: Gap = { zone: "az1", reason: "NB cannot be read", failed: true, checks: ["IC0655"] };
+
+test("the tracker reports a followed finding when it appears, changes its severity and clears", () => {
+  const tracker = new FindingTracker(({ severity }) => severity !== "note");
+  const follow = (...findings: DoctorFinding[]) =>
+    tracker.takeChanges(createReport({ findings })).map(({ change, finding }) => `${change} ${finding.id}`);
+  const [a, b] = [createFinding("a", { severity: "warning" }), createFinding("b")];
+  expect(follow(a, b, createFinding("c", { severity: "note" }))).toEqual(["added b", "added a"]);
+  expect(follow(a, b)).toEqual([]);
+  expect(follow(createFinding("a"))).toEqual(["added a", "removed b"]);
+  expect(follow(createFinding("a"))).toEqual([]);
+});
+
+test.each<[string, boolean, string, Partial<Gap>, boolean?]>([
+  ["its zone was not read", false, "az1", {}],
+  ["another zone was not read", true, "az2", {}],
+  ["its check was skipped without a failure", true, "az1", { failed: false }],
+  ["the analysis is incomplete", false, "az2", {}, false],
+  ["its check was skipped in all zones", false, "az1", { zone: null }],
+  ["another check was skipped in all zones", true, "az1", { zone: null, checks: ["IC0654"] }],
+  ["its zone is missing during an outage", false, "peer", { zone: null, checks: ["IC0654"] }],
+])("if %s, an absent finding has cleared: %s", (_, expected, zone, gap, isComplete = true) => {
+  const tracker = new FindingTracker(() => true);
+  tracker.takeChanges(createReport({ findings: [createFinding("a", { zone })] }));
+  const changes = tracker.takeChanges(createReport({ skipped: [{ ...GAP, ...gap }] }, { isComplete }));
+  expect(changes.map(({ change }) => change)).toEqual(expected ? ["removed"] : []);
+});
+
+test("a finding has no time if it appears during the start, or returns after its zone was unreadable", () => {
+  const onsets = new FindingOnsets();
+  const [a, b] = [createFinding("a"), createFinding("b")];
+  onsets.update(createReport({}, { isStarting: true }));
+  expect(onsets.startedAt).toBeNull();
+  onsets.update(createReport({ findings: [a] }));
+  onsets.update(createReport({ skipped: [GAP] }));
+  const report = createReport({ findings: [a, b] });
+  onsets.update(report);
+  expect(onsets.addTimes(report).health.findings.map(({ since }) => since)).toEqual([
+    null,
+    expect.any(String),
+  ]);
+});
+
+test.each([
+  ["healthy", true, "healthy"],
+  ["healthy", false, "unknown"],
+  ["degraded", false, "unknown"],
+  ["failed", false, "failed"],
+] as const)("a %s zone in a report with isComplete=%s is %s", (state, isComplete, expected) => {
+  const report = createReport({ zones: [{ zone: "az1", state, isAffected: true }] }, { isComplete });
+  expect(listZoneStates(report)).toEqual([
+    { zone: "az1", state: expected, isAffected: true },
+    { zone: "az2", state: "unknown" },
+  ]);
+});
+
+function buildWithoutNb(): DeploymentState {
+  const { dumps } = new DeploymentFixture().stopController("az2").setLiveness("az1", { northd: STOPPED });
+  const zones = dumps.zones.map((zone, i) => (i === 0 ? { ...zone, nb: buildUnreachable("nb") } : zone));
+  return new DeploymentState({ ...dumps, zones });
+}
+
+test("a working component is unknown while its zone cannot be read, and a failed one stays failed", () => {
+  const listStates = (zone: string) =>
+    listComponentStates(buildWithoutNb())
+      .filter((component) => component.zone === zone && !component.chassis)
+      .map(({ liveness }) => liveness.state);
+  expect(listStates("az1")).toEqual(["unknown", "not-working"]);
+  expect(listStates("az2")).toEqual(["not-working", "working"]);
+});
+
+test("only an unreadable database has an error, and no standalone database tolerates a failure", () => {
+  const states = listDatabaseStates(buildWithoutNb());
+  expect(states.filter(({ error }) => error !== null)).toMatchObject([
+    { zone: "az1", name: "OVN_Northbound" },
+  ]);
+  expect(states.map(({ toleratedFailures }) => toleratedFailures)).toEqual(Array(6).fill(null));
+});
+
+test("an ignored zone has no state, component or database", () => {
+  const { dumps } = new DeploymentFixture();
+  const zones = dumps.zones.map((zone, i) =>
+    i === 1 ? { ...zone, ignored: "decommissioned" as const } : zone,
+  );
+  const deployment = new DeploymentState({ ...dumps, zones });
+  const listed = [
+    ...listZoneStates(createReport({}, { deployment })),
+    ...listComponentStates(deployment),
+    ...listDatabaseStates(deployment),
+  ];
+  expect(new Set(listed.map(({ zone }) => zone))).toEqual(new Set(["az1", null]));
+  const { diagnosis } = buildMonitorDiagnosis(
+    createReport({ skipped: [{ ...GAP, zone: "az2" }] }, { deployment }),
+  );
+  expect(diagnosis.skipped).toMatchObject([{ zone: "az2", failed: false }]);
+});
+
+test("a fault has its finding as a label only if it is about a component, and frequent faults come last", () => {
+  const about = (table: string) => ({ rows: [{ database: "sb", table, uuid: table, name: table } as const] });
+  const findings = [
+    createFinding("port", about("Port_Binding")),
+    createFinding("chassis", { ...about("Chassis"), code: "IC0654" }),
+    createFinding("note", { severity: "note" }),
+  ];
+  const owners = [
+    { id: "port", kind: "tenant", name: "ts1" },
+    { id: "port", kind: "tenant", name: "ts1" },
+    { id: "port", kind: "tenant", name: "ts2" },
+    { id: "chassis", kind: "zone", name: "az1" },
+    { id: "note", kind: "zone", name: "az2" },
+  ] as const;
+  expect(listStateFaults(createReport({ findings, owners }))).toMatchObject([
+    { az: "az1", tenant: "", state: "failed", finding: "chassis" },
+    { az: "", tenant: "ts1", state: "failed", finding: "" },
+    { az: "", tenant: "ts2", state: "failed", finding: "" },
+  ]);
+});
+
+const GROUPS = [createGroup("az1 a > az2 b", "reachable")];
+const PATHS = [{ transit: "ts1", counts: countByVerdict(GROUPS), groups: GROUPS }];
+
+test.each<[string, number | undefined, Partial<HealthSummary>, boolean]>([
+  ["no paths", 0, {}, true],
+  ["only uncounted paths", undefined, { hasUncountedPaths: true }, true],
+  ["no paths so far", undefined, {}, false],
+  ["one path so far", 1, { paths: PATHS, hasUncountedPaths: true }, false],
+])("a diagnosis with %s counts %s reachable paths", (_, expected, health, isComplete) => {
+  const { diagnosis } = buildMonitorDiagnosis(createReport(health, { isComplete }));
+  expect(diagnosis.paths?.reachable).toBe(expected);
+  expect(Object.keys(diagnosis).filter((key) => ["losses", "assertions", "icImpact"].includes(key))).toEqual(
+    [],
+  );
+});
+
+test("a diagnosis unites the checks that the shards skip for one reason", () => {
+  const other: Gap = { ...GAP, zone: "az2", failed: false };
+  const { diagnosis } = buildMonitorDiagnosis(
+    createReport({ skipped: [GAP, other, { ...GAP, checks: ["IC0654", "IC0655"] }] }),
+  );
+  expect(diagnosis.skipped).toEqual([{ ...GAP, checks: ["IC0654", "IC0655"] }, other]);
+});
