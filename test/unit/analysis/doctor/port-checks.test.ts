@@ -352,16 +352,14 @@ const addLoosePort = (f: Fixture, n: 1 | 2 = 1) =>
 
 /** Registers a port of one of az2's routers on ts2, in the subnet of the loose port. */
 const addSecondSwitch = (f: Fixture, router: string) =>
-  f
-    .add("ic.nb", "Transit_Switch", { name: "ts2" })
-    .add("ic.sb", "Port_Binding", {
-      logical_port: "ts2-az2",
-      transit_switch: "ts2",
-      availability_zone: "az2",
-      tunnel_key: 1,
-      address: "aa:aa:aa:aa:bb:02 169.254.200.2/24",
-      external_ids: { "router-id": nbUuid("Logical_Router", router) },
-    });
+  f.add("ic.nb", "Transit_Switch", { name: "ts2" }).add("ic.sb", "Port_Binding", {
+    logical_port: "ts2-az2",
+    transit_switch: "ts2",
+    availability_zone: "az2",
+    tunnel_key: 1,
+    address: "aa:aa:aa:aa:bb:02 169.254.200.2/24",
+    external_ids: { "router-id": nbUuid("Logical_Router", router) },
+  });
 
 const STILL_CONNECTED = /^warning in az.: port lr.-x of router lr. is not connected to a switch$/;
 itReports("IC0414", [
@@ -458,13 +456,11 @@ test("IC0308 hints at the command that frees a reservation", () => {
 const addSecondMarker =
   (type: string): Scenario =>
   (f) =>
-    f
-      .add("az1.nb", "Logical_Switch_Port", { name: "extra", type })
-      .add("az1.nb", "Logical_Switch", {
-        name: "mine",
-        other_config: { "interconn-ts": "ts1" },
-        ports: ["extra"],
-      });
+    f.add("az1.nb", "Logical_Switch_Port", { name: "extra", type }).add("az1.nb", "Logical_Switch", {
+      name: "mine",
+      other_config: { "interconn-ts": "ts1" },
+      ports: ["extra"],
+    });
 const addTwoTransitRouters = (f: Fixture) =>
   f
     .add("ic.nb", "Transit_Router", { name: "tr1" })
@@ -605,14 +601,12 @@ test.each([
 });
 
 const addRouterWithKey = (f: Fixture) =>
-  f
-    .add("ic.nb", "Transit_Router", { name: "tr1" })
-    .add("ic.sb", "Datapath_Binding", {
-      _uuid: "tr1",
-      type: "transit-router",
-      nb_ic_uuid: labelToUuid("icNb", "Transit_Router", "tr1"),
-      tunnel_key: KEY,
-    });
+  f.add("ic.nb", "Transit_Router", { name: "tr1" }).add("ic.sb", "Datapath_Binding", {
+    _uuid: "tr1",
+    type: "transit-router",
+    nb_ic_uuid: labelToUuid("icNb", "Transit_Router", "tr1"),
+    tunnel_key: KEY,
+  });
 function giveKeyToRouter(f: Fixture): Fixture {
   for (const zone of ["az1", "az2"] as const)
     f.set(`${zone}.sb`, "Datapath_Binding", "ts1", { tunnel_key: 9 })

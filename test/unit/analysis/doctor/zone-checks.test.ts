@@ -295,11 +295,9 @@ itReports("IC0210", [
 
 /** Replaces IC-NB with another one that lacks ts1. */
 const recreateIcNb = (f: Fixture) =>
-  f
-    .drop("ic.nb", "Transit_Switch")
-    .set("az1.nb", "NB_Global", "az1", {
-      external_ids: { "interconn-nb": labelToUuid("icNb", "IC_NB_Global", "lost") },
-    });
+  f.drop("ic.nb", "Transit_Switch").set("az1.nb", "NB_Global", "az1", {
+    external_ids: { "interconn-nb": labelToUuid("icNb", "IC_NB_Global", "lost") },
+  });
 const addTransitRouter =
   (options: Row): Scenario =>
   (f) =>

@@ -14,7 +14,11 @@ const buildZone = (name: string | null, nb: DatabaseEndpoint) => ({ name, nb, sb
 const format = (zone: string | null, program = "ovn-nbctl") =>
   formatCommandLine(addCtlTarget({ zone, argv: [program, "show"] }));
 
-afterEach(() => vi.unstubAllEnvs());
+afterEach(() => {
+  vi.unstubAllEnvs();
+  // The targets belong to the process, which runs other test files too.
+  setCtlTargets({ zones: [] });
+});
 
 test("a command names the remote of its database, and the TLS files for an ssl remote", () => {
   const zones = [buildZone("az1", at("tcp:a:1")), buildZone("az2", at("ssl:b:1"))];
