@@ -17,7 +17,8 @@ export const CHECKS_WITHOUT_RUNNABLE_FIX: Readonly<Record<string, string>> = {
     "IC0101 IC0105 IC0108 IC0110 IC0111 IC0205 IC0209 IC0210 IC0213 IC0221 IC0402 IC0420 IC0910",
   "the fault is in the underlay, which the testbed does not have": "IC0112 IC0113 IC0114",
   "the finding needs a server with an older schema": "IC0901 IC0911",
-  "the fix needs a release after 23.03; oracle/trace/translation.test.ts sends packets with it": "IC0306",
+  "the fix needs a release after 23.03; oracle/analysis/trace/translation.test.ts sends packets with it":
+    "IC0306",
   "the case suggests only a command that shows settings": "IC0650",
   "the finding needs a baseline, and the mutation tests run the undo commands": "IC0655 IC0659",
   "the manifest must change, and the only suggestion is a trace": "IC0651 IC0652 IC0653 IC0654",
