@@ -10,21 +10,19 @@ import { loadavg } from "node:os";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { parseArgs } from "node:util";
-import { waitUntil } from "#test/harness/wait";
 import { parseCount, selectEntries } from "./ctl/options.ts";
 import type { Build } from "./large-zone/commands.ts";
 import { readUsage, withMonitor } from "./large-zone/commands.ts";
 import { formatRow } from "./large-zone/cost.ts";
-import { SETUP_TIMEOUT_MS } from "./large-zone/deployment.ts";
+import { waitUntilIdle } from "./large-zone/deployment.ts";
 import { MonitoredDeployment } from "./monitor-changes/deployment.ts";
 import { SCENARIOS } from "./monitor-changes/scenarios.ts";
 import { describeMachine } from "./sync/report.ts";
 
 /** Exceeds the monitor's `--interval`, after which it has probed the servers and evaluated the changed VM ports. */
 const REACTION_MS = 12_000;
-/** A monitor is idle if it uses at most `MAX_IDLE_SECONDS` of CPU time in this interval, which exceeds its longest pause. */
-const IDLE_WINDOW_MS = 4000;
-const MAX_IDLE_SECONDS = 0.2;
+/** The window exceeds the monitor's longest pause. */
+const IDLE_LIMITS = { windowMs: 4000, maxCpuMs: 200 };
 const IDLE_SAMPLE_MS = 20_000;
 /** V8 collects the garbage of the first analysis within this time. */
 const COLLECTION_DELAY_MS = 30_000;
@@ -52,10 +50,11 @@ async function measureCpuTime(pids: readonly number[], action: () => Promise<unk
   return pids.map((pid, i) => readUsage(pid).cpuSeconds - (before[i] ?? 0));
 }
 
-function waitUntilIdle(pids: readonly number[]): Promise<void> {
-  const isIdle = async () =>
-    Math.max(...(await measureCpuTime(pids, () => delay(IDLE_WINDOW_MS)))) <= MAX_IDLE_SECONDS;
-  return waitUntil(isIdle, "the monitors are idle", SETUP_TIMEOUT_MS);
+function waitForMonitors(pids: readonly number[]): Promise<void> {
+  return waitUntilIdle(
+    pids.map((pid) => ({ pid })),
+    IDLE_LIMITS,
+  );
 }
 
 function printRow(label: string, cells: readonly number[], digits = 2): void {
@@ -68,7 +67,7 @@ async function printTable(deployment: MonitoredDeployment, pids: readonly number
   const columns = [...builds.map(({ name }) => name), ...(builds.length > 1 ? ["Ratio"] : [])];
   console.log(`${formatRow([`${tenants} tenants`, ...columns])}\n|---|${"--:|".repeat(columns.length)}`);
   await delay(COLLECTION_DELAY_MS);
-  await waitUntilIdle(pids);
+  await waitForMonitors(pids);
   printRow(
     "Start (s)",
     pids.map((pid) => readUsage(pid).cpuSeconds),
@@ -80,7 +79,7 @@ async function printTable(deployment: MonitoredDeployment, pids: readonly number
     const seconds = await measureCpuTime(pids, async () => {
       await apply();
       await delay(REACTION_MS);
-      await waitUntilIdle(pids);
+      await waitForMonitors(pids);
     });
     const idleSamples = (performance.now() - startedAt) / IDLE_SAMPLE_MS;
     printRow(

@@ -172,12 +172,15 @@ export function sumCpuTimeMs(processes: readonly { readonly pid: number }[]): nu
   return processes.reduce((sum, { pid }) => sum + readCpuTimeMs(pid), 0);
 }
 
-/** Waits until all of the processes are idle during the same interval. */
-export function waitUntilIdle(processes: readonly { readonly pid: number }[]): Promise<void> {
+/** Waits until the processes together use less than `maxCpuMs` of CPU time in an interval of `windowMs`. */
+export function waitUntilIdle(
+  processes: readonly { readonly pid: number }[],
+  { windowMs = IDLE_WINDOW_MS, maxCpuMs = MAX_IDLE_CPU_MS } = {},
+): Promise<void> {
   const isIdle = async () => {
     const before = sumCpuTimeMs(processes);
-    await delay(IDLE_WINDOW_MS);
-    return sumCpuTimeMs(processes) - before < MAX_IDLE_CPU_MS;
+    await delay(windowMs);
+    return sumCpuTimeMs(processes) - before < maxCpuMs;
   };
   return waitUntil(isIdle, "the servers and daemons are idle", SETUP_TIMEOUT_MS);
 }
