@@ -12,6 +12,7 @@ import {
   getPinnedChassis,
   isGatewayRouter,
   listGatewayChassis,
+  NOT_REGISTERED,
 } from "./chassis.ts";
 import { hasGatewayDrainRecord } from "./gateway-drain.ts";
 import type { GatewayPriority } from "./gateway-ports.ts";
@@ -177,14 +178,20 @@ export function findPreferredGateway({ candidates }: PortGateways): GatewayCandi
 }
 
 /**
- * Returns the usable gateways that OVN prefers to the active gateway. Such a gateway should have
+ * Returns the undrained gateways that OVN prefers to the active gateway. Such a gateway should have
  * claimed the port, so either OVN cannot reach it or the port is about to move. The list is empty if the
- * active gateway is drained, because a move is then expected.
+ * active gateway is drained, because a move is then expected. IC-SB has no effect on OVN's choice, so the
+ * result is the same if IC-SB was not read.
  */
 export function listBypassedGateways(gateways: PortGateways): GatewayCandidate[] {
   const active = gateways.candidates.find(({ chassis }) => chassis === gateways.active);
   if (active === undefined || active.isDrained) return [];
-  return listUsableStandbys(gateways).filter((standby) => outranks(standby, active));
+  return listOtherGateways(gateways).filter(
+    (other) =>
+      (other.problem === null || other.problem === NOT_REGISTERED) &&
+      !other.isDrained &&
+      outranks(other, active),
+  );
 }
 
 /** Omits the gateways that OVN cannot reach, because they cannot take over. */

@@ -155,12 +155,23 @@ test("a port on a gateway with a lower priority degrades the zone only after the
   ]);
 });
 
+const preferGw3: FixtureMutation = (fixture) =>
+  fixture
+    .add("az1.nb", "Gateway_Chassis", { name: "preferred", chassis_name: "gw3", priority: 9 })
+    .set("az1.nb", "Logical_Router_Port", "lr1-ts1", { gateway_chassis: ["lr1-ts1", "preferred"] });
+
+test.each(["icNb", "icSb"] as const)(
+  "the paths of a port that stays on a bypassed gateway are unknown without %s",
+  (database) => {
+    const fixture = buildTenantFixture(5, [5]);
+    preferGw3(fixture);
+    const deployment = new DeploymentState({ ...fixture.dumps, [database]: buildUnreachable(database) });
+    expect(runChecks(deployment, DOCTOR_CHECKS).paths).toMatchObject({ reachable: 8, unknown: 2 });
+  },
+);
+
 test("the paths of a port that stays on a bypassed gateway are unknown, also in another shard of the monitor", () => {
   const before = build([], buildTenantFixture(5, [5]));
-  const preferGw3: FixtureMutation = (fixture) =>
-    fixture
-      .add("az1.nb", "Gateway_Chassis", { name: "preferred", chassis_name: "gw3", priority: 9 })
-      .set("az1.nb", "Logical_Router_Port", "lr1-ts1", { gateway_chassis: ["lr1-ts1", "preferred"] });
   const after = build([preferGw3], buildTenantFixture(5, [5]));
   expect(runChecks(after, DOCTOR_CHECKS).paths).toMatchObject({ reachable: 8, unknown: 2 });
   expect(followChange(before, after).health.paths.filter(({ counts }) => counts.unknown > 0)).toMatchObject([

@@ -134,8 +134,16 @@ describe("the gateways of a port", () => {
     return port && [describeActiveGateway(port), describeStandbyGateways(port)];
   };
 
-  it("follow the binding instead of the priorities, and mark an unregistered standby", () => {
-    expect(describeGateways(addGateway())).toEqual(["active gw1", "standby gw3 (not in IC-SB)"]);
+  it("follow the binding instead of the priorities, even if the bypassed gateway is not registered", () => {
+    expect(describeGateways(addGateway())).toEqual([
+      "active gw1",
+      "no standby; gw3 (not working, not in IC-SB)",
+    ]);
+  });
+
+  it("mark an unregistered standby", () => {
+    const fixture = addGateway().set("az1.nb", "Gateway_Chassis", "high", { priority: 5 });
+    expect(describeGateways(fixture)).toEqual(["active gw1", "standby gw3 (not in IC-SB)"]);
   });
 
   it("do not count a gateway as a standby if the port has bypassed it", () => {
