@@ -105,7 +105,7 @@ export async function planChange(
   // because the simulated controllers also delete it without the change. Yet that entry may still carry traffic.
   const deleted = unchanged.differs ? diffForwarding(current, await summarizeState(edited)).removed : [];
 
-  const { converged, writes } = await simulation.converge();
+  const { converged, writes } = await convergeAfterSteps(simulation, steps);
   const after = simulation.getState();
   const forwarding = await summarizeState(after);
 
@@ -209,6 +209,18 @@ export async function planChange(
       retiredZones,
     },
   };
+}
+
+/**
+ * Runs the controllers after the steps of a plan. A step can edit a row that only a controller creates. Its
+ * prerequisite then inserts a placeholder, which the controller replaces, so the step is applied again to the new row.
+ */
+async function convergeAfterSteps(simulation: SimulatedDeployment, steps: readonly PlanStep[]) {
+  const result = await simulation.converge();
+  const repeated = steps.filter(({ edit }) => edit.prerequisiteError !== undefined);
+  if (!result.converged || repeated.length === 0) return result;
+  for (const { edit } of repeated) await simulation.apply(edit);
+  return simulation.converge();
 }
 
 /** Lists the joins between two states as they would be after the undrain of all zones. */

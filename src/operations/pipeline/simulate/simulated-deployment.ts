@@ -43,6 +43,7 @@ export class SimulatedDeployment {
   /** The zones whose controllers are simulated. */
   readonly #controllers: readonly { name: string; index: number; zone: SimulatedZone; original: ZoneView }[];
   readonly #retiredZones: ReadonlySet<string>;
+  readonly #writes = new Map<string, Map<string, RowDescription>>();
 
   /**
    * @param retiredZones the zones whose controllers are not simulated
@@ -87,7 +88,8 @@ export class SimulatedDeployment {
    * inconsistent with each other, the zone's controller is skipped, because its real behavior cannot be
    * predicted. Afterwards, SB has the bindings, tunnel keys and address sets that `trace` needs.
    *
-   * @returns whether any controller wrote to a database, whether the controllers converged, and their writes
+   * @returns whether any controller wrote to a database, whether the controllers converged, and their writes in
+   *   this call and the earlier ones
    */
   async converge(): Promise<{
     readonly changed: boolean;
@@ -100,7 +102,7 @@ export class SimulatedDeployment {
     );
     const controllers = this.#controllers.filter(({ index }) => !skipped.has(index));
     for (const { zone, original } of controllers) await bindChangedTransitPorts(zone, original);
-    const writes = new Map<string, Map<string, RowDescription>>();
+    const writes = this.#writes;
     // A zone that has converged has more work only after another zone has written to the IC databases.
     const idle = new Set<SimulatedZone>();
     for (let round = 0; round < MAX_ROUNDS; round++) {

@@ -64,6 +64,18 @@ const DELETE_TR1: DatabaseEdit<"icNb"> = {
   },
 };
 
+function addStaticRoute(zone: string, router: string, prefix: string, nexthop: string): DatabaseEdit<"nb"> {
+  return {
+    database: "nb",
+    zone,
+    fill: (txn) => {
+      const route = txn.insert("Logical_Router_Static_Route", { ip_prefix: prefix, nexthop });
+      for (const { _uuid } of [...txn.find("Logical_Router", "name", router)])
+        txn.mutate("Logical_Router", _uuid, "static_routes", "insert", [route]);
+    },
+  };
+}
+
 test("a router is peered in an unused network, updated and detached", async () => {
   const deployment = await createDeployment(addChassis("gw3", "registered"));
   expect(await attach(deployment)).toMatchObject({ targets: ["icNb", "az1.nb"], errors: [] });
@@ -92,6 +104,33 @@ test("a router is peered in an unused network, updated and detached", async () =
   await expect(detach(deployment, { routerPort: "other" })).rejects.toThrow("red has no port other on tr1");
   expect((await detach(deployment, { routerPort: "lrp-red-tr1" })).targets).toEqual(["az1.nb", "icNb"]);
   expect(deployment.listNames("az1", "Logical_Router_Port")).toEqual(["lr1-ls1", "lr1-ts1"]);
+});
+
+test("the plan for a router lists the routers that reach it through its new transit router port", async () => {
+  const deployment = await createDeployment((fixture) =>
+    fixture
+      .add("az1.nb", "Logical_Router_Port", {
+        name: "red-web",
+        mac: "0a:00:00:00:09:01",
+        networks: ["10.50.0.1/24"],
+      })
+      .add("az1.nb", "Logical_Switch_Port", {
+        name: "web-red",
+        type: "router",
+        addresses: ["router"],
+        options: { "router-port": "red-web" },
+      })
+      .set("az1.nb", "Logical_Switch", "web", { ports: ["web-red"] })
+      .set("az1.nb", "Logical_Router", "red", { ports: ["red-web"] }),
+  );
+  await attach(deployment, { router: "lr2", zone: "az2", addresses: ["10.7.0.2/24"] });
+  await deployment.edit(
+    addStaticRoute("az2", "lr2", "10.50.0.0/24", "10.7.0.1"),
+    addStaticRoute("az2", "tr1", "10.50.0.0/24", "10.8.0.2"),
+    addStaticRoute("az1", "tr1", "10.50.0.0/24", "10.8.0.2"),
+  );
+  const { plan } = await attach(deployment, { addresses: ["10.8.0.2/24"] });
+  expect(plan.connections).toContainEqual({ from: "az2/lr2", to: "az1/red", isMutual: false });
 });
 
 test("a switch is connected, updated and detached without affecting a router", async () => {
