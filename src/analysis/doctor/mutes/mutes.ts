@@ -29,6 +29,8 @@ export interface MutedDiagnosis {
   /** The report without the muted findings. */
   readonly diagnosis: DoctorReport;
   readonly mutes: readonly MuteState[];
+  /** The number of hidden findings. A finding that several mutes hide counts once. */
+  readonly mutedCount: number;
 }
 
 export function omitExpiredMutes(mutes: readonly Mute[], now: Date): Mute[] {
@@ -40,7 +42,7 @@ export function applyMutes<Report extends Pick<DoctorReport, "findings">>(
   diagnosis: Report,
   mutes: readonly Mute[],
   now: Date,
-): { readonly diagnosis: Report; readonly mutes: readonly MuteState[] } {
+): { readonly diagnosis: Report } & Pick<MutedDiagnosis, "mutes" | "mutedCount"> {
   const codeById = new Map(diagnosis.findings.map(({ id, code }) => [id, code]));
   const current = omitExpiredMutes(mutes, now).map((mute) => {
     const hasCause = mute.ids.some((id) => codeById.get(id) === mute.code);
@@ -50,5 +52,6 @@ export function applyMutes<Report extends Pick<DoctorReport, "findings">>(
   return {
     diagnosis: { ...diagnosis, findings: diagnosis.findings.filter(({ id }) => !hidden.has(id)) },
     mutes: current.map(({ mute, ids }) => ({ mute, findings: ids.length })),
+    mutedCount: hidden.size,
   };
 }

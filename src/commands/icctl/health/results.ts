@@ -64,7 +64,7 @@ function selectZones(
  * @throws ProblemError if a zone is unknown
  */
 export function buildStatusResults(diagnosed: MutedDiagnosis, names: readonly string[]): StatusResults {
-  const { deployment, mutes } = diagnosed;
+  const { deployment, mutedCount } = diagnosed;
   const { report, status } = selectZones(diagnosed, names);
   const { findings } = report;
   // `doctor` does not list a warning separately if another finding is its cause.
@@ -78,7 +78,7 @@ export function buildStatusResults(diagnosed: MutedDiagnosis, names: readonly st
       severities: [...new Set(findings.map(({ severity }) => severity))],
       isIncomplete: report.skipped.some(({ failed }) => failed),
       readErrors: listUnreadableMessages(selectZoneDumps(deployment.dumps, names)),
-      muted: mutes.reduce((sum, mute) => sum + mute.findings, 0),
+      muted: mutedCount,
       otherWarnings: otherWarnings.length,
       otherZonesAtFault: [...zonesAtFault].filter((zone) => names.length > 0 && !names.includes(zone)),
     },

@@ -162,6 +162,11 @@ describe("suppression of known findings", () => {
   ])("mute: %s", (_, change, expected) => {
     expect(state(change)).toEqual(expected);
   });
+
+  test("a finding that two mutes hide counts once", () => {
+    const { mutes, mutedCount } = applyMutes(report, [mute, { ...mute, ids: ids.slice(1) }], now);
+    expect([mutes.map(({ findings }) => findings), mutedCount]).toEqual([[2, 1], 2]);
+  });
 });
 
 describe("ovn-northd stopped before processing a port's gateway chassis", () => {

@@ -121,5 +121,6 @@ export function diagnoseDirectly(deployment: DeploymentState): MutedDiagnosis {
   const { report } =
     first.awaited.size === 0 ? first : tracker.observe(deployment, DOCTOR_CHECKS, TIMEOUT_MS);
   const findings = report.findings.filter(({ text }) => !OUTSIDE_ANY_DOMAIN.test(text));
-  return { deployment, diagnosis: omitOtherTenants(deployment, { ...report, findings }), mutes: [] };
+  const diagnosis = omitOtherTenants(deployment, { ...report, findings });
+  return { deployment, diagnosis, mutes: [], mutedCount: 0 };
 }
