@@ -16,6 +16,9 @@ import type { FixtureMutation } from "../doctor/cases/mutations.ts";
 import { DeploymentFixture } from "../doctor/deployment-fixture.ts";
 
 export const TIMEOUT_MS = 10_000;
+export const DAY_MS = 86_400_000;
+/** A `maxDuration` that every evaluation exceeds. */
+export const POSTPONE_ALL_SHARDS = -1;
 
 export function buildDeployment(...mutations: FixtureMutation[]): DeploymentState {
   const fixture = new DeploymentFixture();
