@@ -157,6 +157,12 @@ test.each([
   },
 );
 
+test("a zone that is not registered selects no routes", () => {
+  const zone = new MemoryZone({ nb: { NB_Global: [{ name: "az1" }] } }, { rbac: true });
+  zone.view.monitorsOwnedRows = true;
+  expect(listSelected(zone, "icSb.Route")).toEqual([]);
+});
+
 test("a zone that has lost its name selects only the rows that it must delete", () => {
   const zone = createZone();
   zone.change("nb", { update: "NB_Global", uuid: "NB_Global", row: { name: "" } });
