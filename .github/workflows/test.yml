@@ -28,8 +28,6 @@ jobs:
     timeout-minutes: 30
     container:
       image: debian:bookworm
-      # The tests create namespaces.
-      options: --privileged
     steps:
       - run: apt-get update && apt-get install --yes --no-install-recommends ca-certificates git
       - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
