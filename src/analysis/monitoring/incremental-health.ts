@@ -2,7 +2,7 @@
 
 import { isDeepStrictEqual } from "node:util";
 import type { Change } from "ovsdb-client-ts";
-import { CRON_LAST_RUN_KEY } from "#core/schema/keys/index";
+import { CONTROLLER_PROBLEM_KEY, CRON_LAST_RUN_KEY } from "#core/schema/keys/index";
 import type { Steps } from "#core/util/steps";
 import { exceedsSharedLimit } from "#deployment/scope/select-domains";
 import type { DatabaseId } from "#deployment/state/database-id";
@@ -41,6 +41,8 @@ const COUNTING_CHECKS = DOCTOR_CHECKS.filter(({ needsAllDomains }) => needsAllDo
 
 /** Only the liveness analysis evaluates these columns. */
 const SEQUENCE_COLUMNS = new Set(["nb_ic_cfg", "sb_ic_cfg"]);
+/** Only the liveness analysis evaluates these keys of `NB_Global.external_ids`. */
+const LIVENESS_KEYS = new Set([CRON_LAST_RUN_KEY.name, CONTROLLER_PROBLEM_KEY.name]);
 
 /**
  * Divides a deployment into shards, and decides which of them to evaluate next. It has no connections and no timers.
@@ -148,7 +150,7 @@ export class IncrementalHealth {
   /** Invalidates the results that a change can affect. */
   markChanged(database: DatabaseId, change: Change): void {
     // The faults that the records show are a shared input, so a record that is only renewed changes nothing.
-    if (isHeartbeat(change) || change.table === "Chassis_Private") return;
+    if (isLivenessChange(change) || change.table === "Chassis_Private") return;
     if (this.#state !== null && isRemoteReferenceChange(this.#state, database, change)) return;
     this.#needsAssignment = true;
     this.#remainder?.markChanged(database, change);
@@ -361,12 +363,15 @@ function countSeeds({ switches, routers }: DomainSeeds): number {
   return switches.length + routers.length;
 }
 
-/** Checks whether a change is one of the periodic writes to global rows, which would invalidate every shard. */
-function isHeartbeat({ table, old, new: row, changed }: Change): boolean {
-  // Neutron records the time of each liveness check of its agents. The liveness analysis reads the time of a cron run.
-  const isPeriodic = (key: string) => key.startsWith("neutron:") || key === CRON_LAST_RUN_KEY.name;
+/**
+ * Checks whether a change of a global row only shows whether a process works. Such a change would invalidate every
+ * shard, but the liveness that results from it is already a shared input.
+ */
+function isLivenessChange({ table, old, new: row, changed }: Change): boolean {
+  // Neutron records the time of each liveness check of its agents.
+  const isLivenessKey = (key: string) => key.startsWith("neutron:") || LIVENESS_KEYS.has(key);
   const listOtherIds = (ids: unknown) =>
-    JSON.stringify(ids instanceof Map && [...ids].filter(([key]) => !isPeriodic(String(key))).sort());
+    JSON.stringify(ids instanceof Map && [...ids].filter(([key]) => !isLivenessKey(String(key))).sort());
   return [...changed].every((column) =>
     table === "NB_Global" && column === "external_ids"
       ? listOtherIds(old?.[column]) === listOtherIds(row?.[column])

@@ -5,6 +5,7 @@ import { assessServers, listDatabases } from "#analysis/doctor/facts/servers/dat
 import type { DoctorCheck, Mute } from "#analysis/doctor/index";
 import { DOCTOR_CHECKS } from "#analysis/doctor/index";
 import { isDeploymentCheck } from "#analysis/doctor/model/check";
+import type { ComponentLiveness } from "#core/connection/component-liveness";
 import type { FaultId } from "#core/model/diagnostics/faults";
 import { createFaultId, createLagId } from "#core/model/diagnostics/faults";
 import { listLateHypervisors } from "#deployment/domains/late-hypervisors";
@@ -52,7 +53,7 @@ export function describeSharedInputs(deployment: DeploymentState, mutes: readonl
     // Outages are a shared input, because a port in one routing domain can decide whether the faults in all
     // other domains count against the zone.
     [...new Set(Array.from(findPortOutages(deployment, zone).values(), ({ id }) => id))].sort(),
-    listZoneComponents(zone).map(({ chassis, liveness }) => [chassis, { ...liveness, text: "", hint: "" }]),
+    listZoneComponents(zone).map(({ chassis, liveness }) => [chassis, omitVaryingText(liveness)]),
     listLateHypervisors(deployment, zone).map(({ name }) => name),
   ]);
   const observed = listObservedFaults(deployment);
@@ -68,6 +69,12 @@ export function describeSharedInputs(deployment: DeploymentState, mutes: readonl
     failures: [...[...deployment.zones.values()].flatMap(listFailures), ...observed.map(({ id }) => id)],
     key: JSON.stringify([readable, services, components, down, observed, certificates, omitted]),
   };
+}
+
+/** Omits the texts that can contain a time or a sequence number. The text of `impaired` has the reason, and stays. */
+function omitVaryingText(liveness: ComponentLiveness) {
+  const isImpaired = liveness.state === "not-working" && liveness.cause === "impaired";
+  return { ...liveness, text: isImpaired ? liveness.text : "", hint: "" };
 }
 
 /** Returns a key for the results of checks that are cheap enough to run before each evaluation. */

@@ -3,7 +3,7 @@ import type { Change } from "ovsdb-client-ts";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { IncrementalHealth } from "#analysis/monitoring/index";
 import { isUnusedHypervisorChange, listUsedChassis } from "#analysis/monitoring/shards/hypervisors";
-import { CRON_LAST_RUN_KEY } from "#core/schema/keys/index";
+import { CONTROLLER_PROBLEM_KEY, CRON_LAST_RUN_KEY } from "#core/schema/keys/index";
 import { runSteps } from "#core/util/steps";
 import { markChangedRows } from "#test/harness/analysis/row-changes";
 import { labelToUuid } from "#test/harness/memory/fixture-database";
@@ -32,6 +32,7 @@ test.each<[string, boolean, string, object]>([
   ["a sequence number and a name", true, "NB_Global", { nb_ic_cfg: 2, name: "az3" }],
   ["Neutron's liveness check", false, "NB_Global", setId("neutron:liveness_check_at")],
   ["the time of a cron run", false, "NB_Global", setId(CRON_LAST_RUN_KEY.name)],
+  ["a controller's published problem", false, "NB_Global", setId(CONTROLLER_PROBLEM_KEY.name)],
   ["another external ID", true, "NB_Global", setId("owner")],
   ["a Neutron ID of a router", true, "Logical_Router", setId("neutron:router_name")],
 ])("a change of %s needs an evaluation: %s", (_, expected, table, columns) => {
@@ -39,6 +40,18 @@ test.each<[string, boolean, string, object]>([
   runSteps(monitor.evaluate(deployment, []));
   monitor.markChanged(NB, createUpdate(table, { external_ids: new Map() }, columns));
   expect(monitor.dueAt <= performance.now()).toBe(expected);
+});
+
+test("a finding shows the new problem of a controller that was already impaired", () => {
+  const buildImpaired = (text: string) =>
+    buildDeployment((fixture) =>
+      fixture.setLiveness("az1", { controller: { state: "not-working", cause: "impaired", text } }),
+    );
+  const follower = new Follower(buildImpaired("is not working: cannot connect to IC-SB")).advance(TIMEOUT_MS);
+  follower.change(buildImpaired("is not working: cannot connect to IC-NB")).advance(TIMEOUT_MS);
+  expect(follower.report.health.findings).toMatchObject([
+    { code: "IC0205", text: expect.stringContaining("cannot connect to IC-NB") },
+  ]);
 });
 
 test("a small deployment is evaluated as a whole, and is current only after its changes are evaluated", () => {
