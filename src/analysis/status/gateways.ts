@@ -26,7 +26,7 @@ import { reportProgress } from "#core/util/progress";
 import type { Severity } from "#core/util/severity";
 import type { Steps } from "#core/util/steps";
 import { runSteps } from "#core/util/steps";
-import { listDownGateways } from "#deployment/gateways/bypassed-gateways";
+import { findDownGateway } from "#deployment/gateways/bypassed-gateways";
 import type { GatewayDrainState } from "#deployment/gateways/gateway-drains";
 import { listGatewayDrains } from "#deployment/gateways/gateway-drains";
 import type { StandbyIsolation } from "#deployment/gateways/gateway-isolation";
@@ -398,7 +398,7 @@ function judgeFailover(deployment: DeploymentState, zone: ZoneState, gateways: P
   const liveness = findGatewayLiveness(zone, standby.chassis);
   const text = `ovn-controller on ${standby.chassis} ${liveness?.text}`;
   if (liveness?.state === "not-working") return { state: "no-failover", text };
-  const down = listDownGateways(deployment).find(({ chassis }) => chassis === standby.chassis);
+  const down = findDownGateway(deployment, zone.name, standby.chassis);
   if (down !== undefined) return { state: "no-failover", text: `${standby.chassis} ${down.liveness.text}` };
   if (liveness?.state === "unknown" && liveness.isUntestable !== true && !isOffline(liveness))
     return { state: "unknown", text };

@@ -29,6 +29,15 @@ export const listDownGateways = memoizeByIdentity(
     ),
 );
 
+/** Finds a bypassed gateway of one zone. The former zone of a moved gateway can still have a chassis with its name. */
+export function findDownGateway(
+  deployment: DeploymentState,
+  zone: string,
+  chassis: string,
+): ZoneComponent | undefined {
+  return listDownGateways(deployment).find((down) => down.zone === zone && down.chassis === chassis);
+}
+
 /** Returns the dumps for a derived state that omits or moves ports, so that its own rows do not show which gateways are down. */
 export function keepDownGateways(deployment: DeploymentState): DeploymentDumps {
   return { ...deployment.dumps, downGateways: listDownGateways(deployment) };

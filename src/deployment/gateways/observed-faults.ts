@@ -22,7 +22,7 @@ import { listLateHypervisors } from "../domains/late-hypervisors.ts";
 import { listZoneTransitPorts } from "../ports/resolved-ports.ts";
 import type { DeploymentState } from "../state/deployment-state.ts";
 import { isLoaded, isPeer } from "../state/deployment-state.ts";
-import { listDownGateways } from "./bypassed-gateways.ts";
+import { findDownGateway } from "./bypassed-gateways.ts";
 import type { ActiveGateway, ObservedTunnel } from "./tunnel-observations.ts";
 import { findCurrentRecords, listActiveGateways, listObservedTunnels } from "./tunnel-observations.ts";
 import { resolveTunnelBetween } from "./tunnels.ts";
@@ -187,7 +187,7 @@ function hasFailed(
   return (
     zone.liveness.gateways.some(
       (gateway) => gateway.name === name && gateway.liveness.state === "not-working",
-    ) || listDownGateways(deployment).some(({ chassis }) => chassis === name)
+    ) || findDownGateway(deployment, zone.name, name) !== undefined
   );
 }
 

@@ -120,6 +120,14 @@ test("a port has no failover if another port has bypassed its standby", () => {
   expect(port).toMatchObject({ state: "no-failover", text: "gw3 is down or unreachable" });
 });
 
+test("a port can fail over to a standby whose name only another zone has bypassed", () => {
+  const { dumps, rows } = buildDeployment(assign("gw1", "gw3"));
+  const bypassed = listDownGateways(buildDeployment(assign("gw3", "gw1")));
+  const downGateways = bypassed.map((gateway) => ({ ...gateway, zone: "az2" }));
+  const [port] = listGateways(new DeploymentState({ ...dumps, downGateways }, rows)).ports;
+  expect(port).toMatchObject({ state: "redundant" });
+});
+
 const SILENT = { state: "not-working", cause: "unresponsive", text: "is not responding" } as const;
 const UNTESTED = { state: "unknown", text: "was not tested", hint: "" } as const;
 
