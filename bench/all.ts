@@ -1,5 +1,5 @@
 /**
- * Compares both builds of this checkout with OVN from Debian sid, and writes bench/RESULTS.md. Takes about forty-five
+ * Compares both builds of this checkout with OVN from Debian sid, and writes bench/RESULTS.md. Takes 30 to 50
  * minutes on two idle cores. The failover section requires root.
  *
  *     npm run bench [-- --trial]
