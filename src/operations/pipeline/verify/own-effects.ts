@@ -45,7 +45,7 @@ export class ChangeFootprint {
   }
 
   /** Checks whether a problem is about a row that the change has written, or a port that it has changed. */
-  includesProblem({ zone, rows }: DoctorFinding): boolean {
+  includesProblem({ zone, rows }: Pick<DoctorFinding, "zone" | "rows">): boolean {
     return rows.some(
       ({ database, table, name }) =>
         this.#ports.has(name) ||

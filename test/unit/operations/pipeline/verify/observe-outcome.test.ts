@@ -1,6 +1,6 @@
 // Compares the predictions of the planner with states in which the controllers have done part of their work.
 import { assert, describe, expect, test } from "vitest";
-import type { DoctorFinding } from "#analysis/doctor/index";
+import type { DatabaseName } from "#core/model/index";
 import { ConflictError, PreconditionError } from "#core/model/tables/database-edit";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { ChangeScope, PredictedOutcome } from "#operations/pipeline/plan/change";
@@ -415,18 +415,18 @@ describe("ChangeFootprint", () => {
     fixture.set("ic.nb", "Transit_Switch", "ts1", { external_ids: { a: "b" } });
   const measure = async (change: Mutation) => new ChangeFootprint(build(change), await predict(change));
 
-  test.each<[string, Mutation, string, boolean]>([
-    ["a move", preferGw3, "az2 sb Port_Binding ts1-az1", true],
-    ["a move", preferGw3, "az1 nb Logical_Router_Port lr1-ts1", true],
-    ["a move", preferGw3, "az2 nb Logical_Router_Port lr1-ts1", false],
-    ["a new address", changeMac, "az2 icSb Port_Binding ts1-az1", true],
-    ["a new switch", addSwitch, "az1 icNb Transit_Switch ts2", true],
-    ["a new switch", addSwitch, "az1 sb Transit_Switch ts2", false],
-    ["a label of a switch", labelSwitch, "az1 icNb Transit_Switch ts1", false],
-    ["an option", setRouterOption, "az1 nb Logical_Router lr1", true],
+  test.each<[string, Mutation, [string, DatabaseName, string, string], boolean]>([
+    ["a move", preferGw3, ["az2", "sb", "Port_Binding", "ts1-az1"], true],
+    ["a move", preferGw3, ["az1", "nb", "Logical_Router_Port", "lr1-ts1"], true],
+    ["a move", preferGw3, ["az2", "nb", "Logical_Router_Port", "lr1-ts1"], false],
+    ["a new address", changeMac, ["az2", "icSb", "Port_Binding", "ts1-az1"], true],
+    ["a new switch", addSwitch, ["az1", "icNb", "Transit_Switch", "ts2"], true],
+    ["a new switch", addSwitch, ["az1", "sb", "Transit_Switch", "ts2"], false],
+    ["a label of a switch", labelSwitch, ["az1", "icNb", "Transit_Switch", "ts1"], false],
+    ["an option", setRouterOption, ["az1", "nb", "Logical_Router", "lr1"], true],
   ])("decides whether %s causes a problem (case %$)", async (_, change, reference, expected) => {
-    const [zone, database, table, name] = reference.split(" ");
-    const finding = { zone, rows: [{ database, table, name }] } as unknown as DoctorFinding;
+    const [zone, database, table, name] = reference;
+    const finding = { zone, rows: [{ database, table, name, uuid: "" }] };
     expect((await measure(change)).includesProblem(finding)).toBe(expected);
   });
 
