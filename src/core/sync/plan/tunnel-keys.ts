@@ -2,29 +2,36 @@
  * Allocates tunnel keys for datapaths and ports.
  *
  * The allocator prefers the NB row's current key if that key is free, so that traffic continues after IC-SB
- * is recreated. Otherwise it allocates the lowest free key. As a result, racing controllers choose the same
- * key, and the server accepts only one of their transactions. Each allocator must be used to plan only one
- * set of transactions.
+ * is recreated. Otherwise a datapath gets the lowest free key, and a port the first free key from a hash of its names
+ * (`getInitialPortKey`). Controllers that race to insert the same row therefore choose the same key, and the server
+ * accepts only one of their transactions. Each allocator must be used to plan only one set of transactions.
  *
  * After a reset of IC-SB, the keys of the zone's other NB rows are not free: the rows may be registered again, and
  * a changed key interrupts traffic until every zone has copied it.
  */
+import { createHash } from "node:crypto";
 import type { ZoneView } from "#core/model/index";
 import { joinKey, sortByTunnelKey } from "#core/model/index";
 import type { DatapathBinding } from "#core/schema/ic-sb";
 import { MAX_PORT_KEY, TUNNEL_KEY_OPTION } from "#core/schema/keys/index";
+import { getOrCreate } from "#core/util/maps";
 import type { PlannedOperation } from "./operations.ts";
 
 interface KeyRange {
   readonly min: number;
   readonly max: number;
+}
+
+interface KeySearch extends KeyRange {
   /** The key at which the search for a free key starts. After `max`, the search wraps around to `min`. */
   readonly start: number;
 }
 
-const DATAPATH_KEY_RANGE: KeyRange = { min: 16711681, max: 16777215, start: 16711682 };
-const VXLAN_DATAPATH_KEY_RANGE: KeyRange = { min: 1024, max: 4095, start: 1025 };
-const PORT_KEY_RANGE: KeyRange = { min: 1, max: MAX_PORT_KEY, start: 1 };
+const DATAPATH_KEY_RANGE: KeySearch = { min: 16711681, max: 16777215, start: 16711682 };
+const VXLAN_DATAPATH_KEY_RANGE: KeySearch = { min: 1024, max: 4095, start: 1025 };
+/** The port keys that every encapsulation can carry (ovn-architecture(7), "Tunnel Encapsulations"). */
+const VXLAN_PORT_KEY_RANGE: KeyRange = { min: 1, max: 2047 };
+const HIGH_PORT_KEY_RANGE: KeyRange = { min: VXLAN_PORT_KEY_RANGE.max + 1, max: MAX_PORT_KEY };
 
 /** The `other_config` of an NB switch or the `options` of a router or port; undefined if the row does not exist. */
 type RowOptions = ReadonlyMap<string, string> | undefined;
@@ -34,7 +41,10 @@ export class TunnelKeyAllocator {
   readonly #isIcSbReset: boolean;
   readonly #allocated = new Map<string, Set<number>>();
   readonly #reserved = new Map<string, ReadonlySet<number>>();
-  readonly #nextKey = new Map<string, number>();
+  /** The number of keys that earlier searches have skipped, by scope and start. */
+  readonly #skipped = new Map<string, number>();
+  /** The ranges without a free key, by scope and minimum. */
+  readonly #fullRanges = new Set<string>();
   #failedAllocations = 0;
 
   /** @param isIcSbReset whether the zone has a grace period for IC-SB */
@@ -47,57 +57,113 @@ export class TunnelKeyAllocator {
   allocateDatapathKey(vxlanMode: boolean, options: RowOptions): number | null {
     const range = vxlanMode ? VXLAN_DATAPATH_KEY_RANGE : DATAPATH_KEY_RANGE;
     const used = (key: number) => this.#view.icSbIndexes.datapathByKey.has(key);
-    return this.#allocate(`datapath ${range.min}`, range, used, options, () =>
+    return this.#allocate(`datapath ${range.min}`, [range], used, options, () =>
       listDatapathOptions(this.#view),
     );
   }
 
   /**
-   * Allocates a port tunnel key that is not used by any zone on the transit switch. Returns null if all keys
-   * are in use.
+   * Allocates a port tunnel key that is not used by any zone on the transit switch or router `parent`. Returns null
+   * if all keys are in use.
    */
-  allocatePortKey(transitSwitch: string, options: RowOptions): number | null {
+  allocatePortKey(parent: string, port: string, options: RowOptions): number | null {
     const { portBySwitchAndKey } = this.#view.icSbIndexes;
-    const used = (key: number) => portBySwitchAndKey.has(joinKey(transitSwitch, String(key)));
-    return this.#allocate(`port ${transitSwitch}`, PORT_KEY_RANGE, used, options, () =>
-      listPortOptions(this.#view, transitSwitch),
+    const used = (key: number) => portBySwitchAndKey.has(joinKey(parent, String(key)));
+    const start = isFirstDeclaredPort(this.#view, port) ? 1 : getInitialPortKey(parent, port);
+    const searches = [
+      { ...VXLAN_PORT_KEY_RANGE, start },
+      { ...HIGH_PORT_KEY_RANGE, start: VXLAN_PORT_KEY_RANGE.max + start },
+    ];
+    return this.#allocate(`port ${parent}`, searches, used, options, () =>
+      listPortOptions(this.#view, parent),
     );
   }
 
-  /** @param listNbOptions returns the options of the NB rows whose keys are in the scope */
+  /**
+   * @param searches the ranges of valid keys, in order of preference
+   * @param listNbOptions returns the options of the NB rows whose keys are in the scope
+   */
   #allocate(
     scope: string,
-    range: KeyRange,
+    searches: readonly KeySearch[],
     used: (key: number) => boolean,
     options: RowOptions,
     listNbOptions: () => readonly RowOptions[],
   ): number | null {
-    const allocated = this.#allocated.get(scope) ?? new Set();
-    this.#allocated.set(scope, allocated);
+    const allocated = getOrCreate(this.#allocated, scope, () => new Set());
     const free = (key: number) => !allocated.has(key) && !used(key);
     const inUse = getRequestedKey(options);
-    if (Number.isInteger(inUse) && inUse >= range.min && inUse <= range.max && free(inUse)) {
+    if (Number.isInteger(inUse) && searches.some((range) => isInRange(inUse, range)) && free(inUse)) {
       allocated.add(inUse);
       return inUse;
     }
-    const reserved =
-      this.#reserved.get(scope) ?? new Set(this.#isIcSbReset ? listNbOptions().map(getRequestedKey) : []);
-    this.#reserved.set(scope, reserved);
-    const isAvailable = (key: number) => !reserved.has(key) && free(key);
-    const from = this.#nextKey.get(scope) ?? range.start;
-    let found: number | null = null;
-    for (let key = from; key <= range.max && found === null; key++) if (isAvailable(key)) found = key;
-    this.#nextKey.set(scope, found ?? range.max + 1);
-    for (let key = range.min; key < range.start && found === null; key++) if (isAvailable(key)) found = key;
-    if (found === null) this.#failedAllocations++;
-    else allocated.add(found);
-    return found;
+    const reserved = getOrCreate(
+      this.#reserved,
+      scope,
+      () => new Set(this.#isIcSbReset ? listNbOptions().map(getRequestedKey) : []),
+    );
+    for (const search of searches) {
+      const found = this.#findKey(scope, search, (key) => !reserved.has(key) && free(key));
+      if (found === null) continue;
+      allocated.add(found);
+      return found;
+    }
+    this.#failedAllocations++;
+    return null;
+  }
+
+  /** Returns the first available key. No key becomes free meanwhile, so a search continues where the last one ended. */
+  #findKey(
+    scope: string,
+    { min, max, start }: KeySearch,
+    isAvailable: (key: number) => boolean,
+  ): number | null {
+    const [rangeId, searchId] = [joinKey(scope, String(min)), joinKey(scope, String(start))];
+    if (this.#fullRanges.has(rangeId)) return null;
+    const size = max - min + 1;
+    for (let skipped = this.#skipped.get(searchId) ?? 0; skipped < size; skipped++) {
+      const key = min + ((start - min + skipped) % size);
+      if (!isAvailable(key)) continue;
+      this.#skipped.set(searchId, skipped);
+      return key;
+    }
+    this.#fullRanges.add(rangeId);
+    return null;
   }
 
   /** The number of allocations that found no free key. */
   get failedAllocations(): number {
     return this.#failedAllocations;
   }
+}
+
+/**
+ * Returns the key at which the search for a port's tunnel key starts, from 1 to 2,047.
+ *
+ * A datapath key is reused at once, so a zone that is behind can send one tenant's packets with the datapath key of
+ * another. The receiving gateway drops such a packet unless the port key also matches. Port keys must therefore
+ * differ between transit switches and routers, even if the ports are registered in the same order.
+ */
+export function getInitialPortKey(parent: string, port: string): number {
+  const hash = createHash("sha256").update(joinKey(parent, port)).digest().readUInt32BE();
+  return VXLAN_PORT_KEY_RANGE.min + (hash % VXLAN_PORT_KEY_RANGE.max);
+}
+
+/**
+ * Checks whether a port is the only one in IC-NB, is a switch port, and will be the first in IC-SB. OVN's controller
+ * gives such a port the key 1, and scripts can rely on that.
+ */
+function isFirstDeclaredPort({ icNb, icNbIndexes, icSb }: ZoneView, port: string): boolean {
+  return (
+    icSb.Port_Binding.size === 0 &&
+    icNb.Transit_Router_Port.size === 0 &&
+    icNb.Transit_Switch_Port.size === 1 &&
+    icNbIndexes.transitSwitchPortByName.has(port)
+  );
+}
+
+function isInRange(key: number, { min, max }: KeyRange): boolean {
+  return key >= min && key <= max;
 }
 
 /** Returns the tunnel key of an NB row, or NaN if it has none. */
@@ -163,8 +229,7 @@ export function isKeyPendingRelease(view: ZoneView, options: RowOptions): boolea
  * Checks whether a datapath tunnel key is in the valid range, which depends on whether VXLAN mode is enabled.
  */
 function isDatapathKey(key: number, vxlanMode: boolean): boolean {
-  const range = vxlanMode ? VXLAN_DATAPATH_KEY_RANGE : DATAPATH_KEY_RANGE;
-  return key >= range.min && key <= range.max;
+  return isInRange(key, vxlanMode ? VXLAN_DATAPATH_KEY_RANGE : DATAPATH_KEY_RANGE);
 }
 
 /**

@@ -244,8 +244,8 @@ export class CommitOutcomeHandler {
    * planned again. If the same batch is rejected again, it is split in half. An item that is rejected on its
    * own backs off.
    *
-   * A tunnel key conflict never counts as a failure. Zones that join a transit switch at the same time all
-   * choose the same key, so only one zone succeeds in each attempt.
+   * A tunnel key conflict never counts as a failure. Zones that join a transit switch at the same time can
+   * choose the same key, and only one of them succeeds in each attempt.
    */
   #handleRejected(
     database: DatabaseName,

@@ -58,7 +58,9 @@ export function planIcPortBinding(
     return;
   }
   const isSameParent = binding?.transit_switch === port.on;
-  const key = isSameParent ? null : plan.tunnelKeys.allocatePortKey(port.on, getLocalPortOptions(view, port));
+  const key = isSameParent
+    ? null
+    : plan.tunnelKeys.allocatePortKey(port.on, name, getLocalPortOptions(view, port));
   if (!isSameParent && key === null) {
     plan.warn({
       reason: "no-free-tunnel-key",

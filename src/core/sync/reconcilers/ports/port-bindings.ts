@@ -344,7 +344,10 @@ function planLocalPort(
   };
   // Inserting a port does not need a `requireAbsent` assertion. Unlike datapaths, ports have unique indexes
   // in every schema version, so the server rejects duplicates.
-  const key = keptBinding === undefined ? plan.tunnelKeys.allocatePortKey(transitSwitch, port.options) : null;
+  const key =
+    keptBinding === undefined
+      ? plan.tunnelKeys.allocatePortKey(transitSwitch, port.name, port.options)
+      : null;
   if (keptBinding === undefined && key === null) {
     warnNoKey(plan, switchPortRef(port), transitSwitch);
     return;
