@@ -31,7 +31,7 @@ const DATAPATH_KEY_RANGE: KeySearch = { min: 16711681, max: 16777215, start: 167
 const VXLAN_DATAPATH_KEY_RANGE: KeySearch = { min: 1024, max: 4095, start: 1025 };
 /** The port keys that every encapsulation can carry (ovn-architecture(7), "Tunnel Encapsulations"). */
 const VXLAN_PORT_KEY_RANGE: KeyRange = { min: 1, max: 2047 };
-const HIGH_PORT_KEY_RANGE: KeyRange = { min: VXLAN_PORT_KEY_RANGE.max + 1, max: MAX_PORT_KEY };
+const HIGH_PORT_KEY_RANGE: KeySearch = { min: 2048, max: MAX_PORT_KEY, start: 2048 };
 
 /** The `other_config` of an NB switch or the `options` of a router or port; undefined if the row does not exist. */
 type RowOptions = ReadonlyMap<string, string> | undefined;
@@ -70,10 +70,7 @@ export class TunnelKeyAllocator {
     const { portBySwitchAndKey } = this.#view.icSbIndexes;
     const used = (key: number) => portBySwitchAndKey.has(joinKey(parent, String(key)));
     const start = isFirstDeclaredPort(this.#view, port) ? 1 : getInitialPortKey(parent, port);
-    const searches = [
-      { ...VXLAN_PORT_KEY_RANGE, start },
-      { ...HIGH_PORT_KEY_RANGE, start: VXLAN_PORT_KEY_RANGE.max + start },
-    ];
+    const searches = [{ ...VXLAN_PORT_KEY_RANGE, start }, HIGH_PORT_KEY_RANGE];
     return this.#allocate(`port ${parent}`, searches, used, options, () =>
       listPortOptions(this.#view, parent),
     );

@@ -1,4 +1,4 @@
-/** Tunnel key exhaustion. */
+/** The limits of tunnel keys. */
 import { randomUUID } from "node:crypto";
 import { describe, expect, it } from "vitest";
 import { icNb } from "#core/schema/ic-nb";
@@ -60,7 +60,7 @@ describe("tunnel keys", { timeout: 4 * WAIT_TIMEOUT_MS }, () => {
     });
     await settle(sandbox, az1);
     const binding = () => az1.view.icSbIndexes.portByName.get("trp1");
-    expect(binding()?.tunnel_key).toBe(1);
+    expect(binding()).toBeDefined();
     // Assign all remaining tunnel keys to ports of another zone.
     await writeDatabase(icSb, sandbox.icSb, (transaction, replica) => {
       const [own] = replica.table("Port_Binding");
@@ -166,3 +166,31 @@ it("a zone on 23.03 gets no ic-vxlan_mode=false, which would limit its keys afte
   await sandbox.run("ovn-nbctl", ["set", "Logical_Switch", "ts1", "other_config:ic-vxlan_mode=true"], "az1");
   expect(await readConfig()).not.toContain("ic-vxlan_mode");
 });
+
+it.each(["23.03.1", "sid"] as const)(
+  "ovn-northd %s accepts the keys of 100 new ports in a zone with a VXLAN gateway",
+  { timeout: INSTALL_TIMEOUT_MS },
+  async (release) => {
+    const sandbox = await startTestSandbox({ azs: ["az1"], ovnRoot: ensureOvnRoot(release) });
+    const az1 = createTestController(sandbox, "az1");
+    const gateway = "chassis-add gw1 vxlan 10.255.0.1 -- set Chassis gw1 other_config:is-interconn=true";
+    await sandbox.run("ovn-sbctl", gateway.split(" "), "az1");
+    await sandbox.run("ovn-ic-nbctl", "set IC_NB_Global . options:vxlan_mode=true -- ts-add ts1".split(" "));
+    az1.start();
+    await settle(sandbox, az1);
+    const names = Array.from({ length: 100 }, (_, i) => `p${i}`);
+    const addPorts = names.map((name) => {
+      const routerPort = `lrp-add lr1 lr1-${name} 02:00:00:00:00:01 169.254.100.1/24`;
+      const settings = `type=router addresses=router options:router-port=lr1-${name}`;
+      return `-- ${routerPort} -- lsp-add ts1 ${name} -- set Logical_Switch_Port ${name} ${settings}`;
+    });
+    await sandbox.run("ovn-nbctl", `--wait=sb lr-add lr1 ${addPorts.join(" ")}`.split(" "), "az1");
+    await settle(sandbox, az1);
+    await sandbox.run("ovn-nbctl", ["--wait=sb", "sync"], "az1");
+
+    const registered = names.map((name) => Number(az1.view.icSbIndexes.portByName.get(name)?.tunnel_key));
+    const getKeys = names.flatMap((name) => ["--", "get", "Port_Binding", name, "tunnel_key"]);
+    const bound = (await sandbox.run("ovn-sbctl", getKeys, "az1")).trim().split("\n").map(Number);
+    expect(bound).toEqual(registered);
+  },
+);

@@ -51,7 +51,8 @@ describe("misowned rows", () => {
   it("a misowned port is in no zone's index, but its tunnel key is not allocated again", () => {
     const view = createZoneView(mergeRows(twoZones(), port("az2", "az3")), RESTRICTED);
     expect(view.icSbIndexes.portByZone.find(fixtureUuid("icSb", "Availability_Zone", "az2"))).toEqual([]);
-    expect(new TunnelKeyAllocator(view).allocatePortKey("t1", undefined)).toBe(2);
+    const options = new Map([["requested-tnl-key", "1"]]);
+    expect(new TunnelKeyAllocator(view).allocatePortKey("t1", "new", options)).not.toBe(1);
   });
 
   it("another zone's port does not attach a router that lacks the router port", () => {

@@ -172,7 +172,7 @@ describe("an IC-NB transit router port", () => {
       name: "is registered by the zone that has its chassis",
       given: mergeRows(twoZones(), transitRouterPort(), chassis),
       operations: [
-        "icSb + Port_Binding logical_port=trp1, transit_switch=tr1, address=02:00:00:00:00:01, type=transit-router-port, nb_ic_uuid=tr1, availability_zone=az1, tunnel_key=1",
+        "icSb + Port_Binding logical_port=trp1, transit_switch=tr1, address=02:00:00:00:00:01, type=transit-router-port, nb_ic_uuid=tr1, availability_zone=az1, tunnel_key=1749",
       ],
     },
     {

@@ -66,7 +66,7 @@ function icBinding(more: FixtureRow<"icSb", "Port_Binding"> = {}): FixtureRows {
 
 const portWithTunnelKey = port({ options: { "router-port": "lrp1", "requested-tnl-key": "1" } });
 const expectedInsert =
-  "icSb + Port_Binding logical_port=lsp1, transit_switch=ts1, availability_zone=az1, address=02:00:00:00:00:01 169.254.1.1/24, gateway=gw1, encap=-, type=transit-switch-port, nb_ic_uuid=ts1, external_ids={router-id=lr1}, tunnel_key=1";
+  "icSb + Port_Binding logical_port=lsp1, transit_switch=ts1, availability_zone=az1, address=02:00:00:00:00:01 169.254.1.1/24, gateway=gw1, encap=-, type=transit-switch-port, nb_ic_uuid=ts1, external_ids={router-id=lr1}, tunnel_key=1310";
 
 describe("a local port on a transit switch", () => {
   itPlans(portBindingReconciler, [
@@ -103,9 +103,9 @@ describe("a local port on a transit switch", () => {
       operations: [expectedInsert.replace("encap=-, type=transit-switch-port, nb_ic_uuid=ts1, ", "")],
     },
     {
-      name: "moves to another transit switch",
+      name: "moves to another transit switch with the tunnel key of its NB row",
       given: mergeRows(twoZones(), portWithTunnelKey, sbBindings, icBinding({ transit_switch: "ts9" })),
-      operations: ["icSb - Port_Binding lsp1", expectedInsert],
+      operations: ["icSb - Port_Binding lsp1", expectedInsert.replace("tunnel_key=1310", "tunnel_key=1")],
     },
     {
       name: "is unregistered when its switch port is deleted",

@@ -59,7 +59,7 @@ test.each([
 ])("a %s port without a free tunnel key is reported, and not registered", (name, reconciler) => {
   const view = createZoneView(mergeRows(twoZones(), TS1));
   const keys = new TunnelKeyAllocator(view);
-  for (let i = 0; i < MAX_PORT_KEY; i++) keys.allocatePortKey("ts1", undefined);
+  for (let i = 0; i < MAX_PORT_KEY; i++) keys.allocatePortKey("ts1", `p${i}`, undefined);
   const { plan, diagnostics } = planItem(reconciler, name, view, false, keys);
   expect(formatPlan(plan)).toEqual([]);
   expect(diagnostics.map(({ diagnostic }) => diagnostic.reason)).toEqual(["no-free-tunnel-key"]);

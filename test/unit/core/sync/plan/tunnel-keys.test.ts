@@ -1,0 +1,81 @@
+import { describe, expect, it } from "vitest";
+import { MAX_PORT_KEY } from "#core/schema/keys/index";
+import { getInitialPortKey, TunnelKeyAllocator } from "#core/sync/plan/tunnel-keys";
+import type { FixtureRows } from "#test/harness/memory/memory-zone";
+import { createZoneView } from "#test/harness/memory/memory-zone";
+import { mergeRows, twoZones } from "../reconcilers/support/table-tests.ts";
+
+const MAX_VXLAN_PORT_KEY = 2047;
+
+const createAllocator = (...rows: FixtureRows[]) =>
+  new TunnelKeyAllocator(createZoneView(mergeRows(twoZones(), ...rows)));
+
+const registerPort = (transit_switch: string, tunnel_key: number): FixtureRows => ({
+  icSb: {
+    Port_Binding: [
+      { logical_port: `other${tunnel_key}`, transit_switch, tunnel_key, availability_zone: "az2" },
+    ],
+  },
+});
+
+const declareSwitchPorts = (...names: string[]): FixtureRows => ({
+  icNb: {
+    Transit_Switch: [{ name: "ts1", ports: names }],
+    Transit_Switch_Port: names.map((name) => ({ name })),
+  },
+});
+
+const declareRouterPort = (name: string): FixtureRows => ({
+  icNb: { Transit_Router: [{ name: "tr1", ports: [name] }], Transit_Router_Port: [{ name }] },
+});
+
+describe("the tunnel key of a new port", () => {
+  const initial = getInitialPortKey("ts1", "p1");
+
+  it("depends on the names of both the switch and the port", () => {
+    const allocate = (parent: string, port: string) =>
+      createAllocator().allocatePortKey(parent, port, undefined);
+    const keys = [allocate("ts1", "p1"), allocate("ts2", "p1"), allocate("ts1", "p2"), allocate("ts1p", "1")];
+    expect(keys[0]).toBe(initial);
+    expect(new Set(keys).size).toBe(4);
+  });
+
+  it("is the next free key if another zone has the initial key", () => {
+    const keys = createAllocator(registerPort("ts1", initial), registerPort("ts2", initial + 1));
+    expect(keys.allocatePortKey("ts1", "p1", undefined)).toBe(initial + 1);
+  });
+
+  it.each([7, 30_000])("is the key %i of its NB row if that key is free", (key) => {
+    const options = new Map([["requested-tnl-key", String(key)]]);
+    expect(createAllocator().allocatePortKey("ts1", "p1", options)).toBe(key);
+    expect(createAllocator(registerPort("ts1", key)).allocatePortKey("ts1", "p1", options)).toBe(initial);
+  });
+
+  it("fits VXLAN while such a key is free, and is null once all keys are in use", () => {
+    const allocator = createAllocator();
+    const keys = Array.from({ length: MAX_PORT_KEY }, (_, i) =>
+      allocator.allocatePortKey("ts1", `p${i}`, undefined),
+    );
+    const sortKeys = (list: readonly (number | null)[]) =>
+      list.map(Number).sort((left, right) => left - right);
+    const countTo = (length: number) => Array.from({ length }, (_, i) => i + 1);
+    expect(sortKeys(keys.slice(0, MAX_VXLAN_PORT_KEY))).toEqual(countTo(MAX_VXLAN_PORT_KEY));
+    expect(sortKeys(keys)).toEqual(countTo(MAX_PORT_KEY));
+    expect(allocator.allocatePortKey("ts1", "late", undefined)).toBeNull();
+    expect(allocator.allocatePortKey("ts2", "late", undefined)).not.toBeNull();
+  });
+
+  it("is 1 for the only port in IC-NB if it is a switch port and IC-SB has no port", () => {
+    expect(createAllocator(declareSwitchPorts("p1")).allocatePortKey("ts1", "p1", undefined)).toBe(1);
+  });
+
+  it.each<[string, FixtureRows[]]>([
+    ["IC-SB has a port on another switch", [declareSwitchPorts("p1"), registerPort("ts2", 9)]],
+    ["IC-NB declares a second switch port", [declareSwitchPorts("p1", "p2")]],
+    ["IC-NB also declares a router port", [declareSwitchPorts("p1"), declareRouterPort("p2")]],
+    ["the only port in IC-NB is another port", [declareSwitchPorts("p2")]],
+    ["the only port in IC-NB is a router port", [declareRouterPort("p1")]],
+  ])("comes from the hash if %s", (_, rows) => {
+    expect(createAllocator(...rows).allocatePortKey("ts1", "p1", undefined)).toBe(initial);
+  });
+});
