@@ -42,8 +42,12 @@ export function backUpDatabase(sandbox: Sandbox, which: IcDatabase): () => Promi
 }
 
 /** Backs up a running database. Returns a function that runs `ovsdb-client restore`, which gives every row a new UUID. */
-export async function backUpOnline(sandbox: Sandbox, which: IcDatabase): Promise<() => Promise<void>> {
-  const remote = getRemote(sandbox, which);
+export function backUpOnline(sandbox: Sandbox, which: IcDatabase): Promise<() => Promise<void>> {
+  return backUpRemote(getRemote(sandbox, which));
+}
+
+/** Like `backUpOnline`, for the remote of any sandbox database. */
+export async function backUpRemote(remote: string): Promise<() => Promise<void>> {
   const backup = await runProgram("ovsdb-client", ["backup", remote]);
   const file = `${getDatabaseFile(remote)}.backup`;
   return async () => {

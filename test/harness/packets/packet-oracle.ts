@@ -329,11 +329,14 @@ export class PacketOracle {
   /**
    * Waits until the chassis of `zones` forward packets according to the current NB contents, without waiting
    * for the interconnection controllers. A chassis whose ovn-controller was killed is skipped.
+   *
+   * @param options.recompute false keeps the flows that ovn-controller has computed incrementally, even outdated ones
    */
-  async waitForFlows(zones: readonly string[]): Promise<void> {
+  async waitForFlows(zones: readonly string[], { recompute = true } = {}): Promise<void> {
     await this.#settle(
       this.#chassis.filter((chassis) => zones.includes(chassis.zone.name) && !chassis.isControllerKilled),
       async () => {},
+      recompute,
     );
   }
 
@@ -341,12 +344,17 @@ export class PacketOracle {
    * Waits for northd, the controllers and the chassis in turn, and repeats until the OpenFlow flows stop
    * changing.
    */
-  async #settle(chassis = this.#chassis, waitForControllers = () => this.lab.settle()): Promise<void> {
+  async #settle(
+    chassis = this.#chassis,
+    waitForControllers = () => this.lab.settle(),
+    recompute = true,
+  ): Promise<void> {
     let before: ReadonlySet<string>[] = [];
     await Promise.all(this.#chassis.map((node) => node.setNeighbors(this.#chassis)));
     await waitUntil(async () => {
       await waitForControllers();
-      await Promise.all(chassis.map((node) => node.waitForSwitch().then(() => node.recompute())));
+      await Promise.all(chassis.map((node) => node.waitForSwitch()));
+      if (recompute) await Promise.all(chassis.map((node) => node.recompute()));
       await this.#waitForChassis(chassis);
       await waitUntil(() => this.#exchangeBfdPackets(), "the BFD sessions are up");
       const flows = await Promise.all(chassis.map((node) => node.dumpFlows()));

@@ -2,7 +2,7 @@
 import type { ChangeSet, OvsSchema, Transaction } from "ovsdb-client-ts";
 import { MemoryDatabase } from "ovsdb-client-ts";
 import type { DatabaseName, Schemas } from "#core/model/index";
-import { DATABASE_NAMES, SCHEMAS } from "#core/model/index";
+import { DATABASE_NAMES, isLocalChassis, SCHEMAS } from "#core/model/index";
 import { CONTROLLER_RULES } from "#core/sync/reconcilers/registry";
 import { Scheduler } from "#core/sync/scheduler/scheduler";
 import { BindingWriter } from "#core/sync/simulation/binding-writer";
@@ -10,12 +10,28 @@ import { bindChangedTransitPorts, bindRemotePorts } from "#core/sync/simulation/
 import type { MemoryDatabases } from "#core/sync/simulation/simulated-zone";
 import { SimulatedZone } from "#core/sync/simulation/simulated-zone";
 import { createZoneView } from "../memory/memory-zone.ts";
+import { MemoryBackup } from "./memory-backup.ts";
 
 export type ZoneMode = "daemon" | "cron";
+
+/** A port of a transit switch in a zone's NB. */
+interface TenantPort {
+  readonly zone: string;
+  readonly tenant: string;
+  readonly name: string;
+  readonly isRemote: boolean;
+  /** The datapath key and the port key, as "DATAPATH PORT". */
+  readonly keys: string;
+}
 
 /** A zone without rows, whose IC-SB has the schema without RBAC. */
 const EMPTY_VIEW = createZoneView({});
 const MAX_ROUNDS = 100;
+
+/** Returns the name of the port that connects a tenant's router in a zone to the tenant's transit switch. */
+export function formatTenantPortName(tenant: string, zone: string): string {
+  return `${tenant}-${zone}`;
+}
 
 function findByName<R extends { readonly name: string }>(rows: Iterable<R>, name: string): R | undefined {
   return [...rows].find((row) => row.name === name);
@@ -78,6 +94,15 @@ export class MemoryDeployment {
     });
   }
 
+  /** Backs up all databases. The keys are "IC-NB", "IC-SB", "az1 NB", "az1 SB" and so on. */
+  backUp(): ReadonlyMap<string, MemoryBackup> {
+    return new Map([
+      ["IC-NB", new MemoryBackup("icNb", this.#icNb)],
+      ["IC-SB", new MemoryBackup("icSb", this.#icSb)],
+      ...this.zones.flatMap((zone) => zone.backUp()),
+    ]);
+  }
+
   /** Adds a tenant, or the transit switch that it has lost. Each zone attaches its router when it has the switch. */
   addTenant(name: string): Promise<void> {
     this.tenants.add(name);
@@ -96,11 +121,29 @@ export class MemoryDeployment {
     });
   }
 
-  /** Runs a zone until it has no work, and returns the number of its transactions. */
-  run(zone: DeploymentZone): Promise<number> {
+  /** Runs a zone until it has no work, and returns the number of its transactions. A stopped zone does nothing. */
+  async run(zone: DeploymentZone): Promise<number> {
+    if (zone.isStopped) return 0;
     // A daemon keeps the lock of IC-SB unless it is suspended. A job gets the lock only if it is free.
-    const leader = this.zones.find(({ mode, isSuspended }) => mode === "daemon" && !isSuspended) ?? zone;
-    return zone.run(leader === zone, this.tenants);
+    const leader =
+      this.zones.find(
+        ({ mode, isStopped, isSuspended }) => mode === "daemon" && !isStopped && !isSuspended,
+      ) ?? zone;
+    const count = await zone.run(leader === zone, this.tenants);
+    this.assertIsolation();
+    return count;
+  }
+
+  /** @throws Error if a remote port has the tunnel keys of another tenant's local port in any zone. */
+  assertIsolation(): void {
+    const ports = this.zones.flatMap((zone) => zone.listPorts());
+    for (const { zone, tenant, name, keys } of ports.filter(({ isRemote }) => isRemote)) {
+      const other = ports.find((port) => !port.isRemote && port.keys === keys && port.tenant !== tenant);
+      if (other !== undefined)
+        throw new Error(
+          `remote port ${name} in ${zone} has the keys of ${other.name} in ${other.zone}: ${keys}`,
+        );
+    }
   }
 
   /** Runs all zones until nothing changes. */
@@ -139,6 +182,7 @@ export class DeploymentZone {
   readonly #zone: SimulatedZone;
   readonly #formerTenants = new Set<string>();
   #scheduler: Scheduler | null = null;
+  #isStopped = false;
   #gateway = "";
   #installations = 0;
 
@@ -170,10 +214,34 @@ export class DeploymentZone {
     return this.#scheduler?.isBlocked === true;
   }
 
+  get isStopped(): boolean {
+    return this.#isStopped;
+  }
+
+  /** Stops the daemon, or disables the job. The zone keeps its rows. */
+  stop(): void {
+    this.#isStopped = true;
+    this.#scheduler = null;
+  }
+
+  /** Lets the zone run again after `stop`. */
+  start(): void {
+    this.#isStopped = false;
+  }
+
+  backUp(): [name: string, backup: MemoryBackup][] {
+    const { nb, sb } = this.#zone.databases;
+    return [
+      [`${this.name} NB`, new MemoryBackup("nb", nb)],
+      [`${this.name} SB`, new MemoryBackup("sb", sb)],
+    ];
+  }
+
   /** Replaces the gateway by one with a new name and the same tunnel address. */
   async installGateway(): Promise<void> {
     const { view, databases } = this.#zone;
-    const old = view.sbIndexes.chassisByName.get(this.#gateway);
+    // A restored SB can have an earlier gateway.
+    const old = [...view.sb.Chassis].find((chassis) => isLocalChassis(view, chassis.name));
     const name = `gw${this.#number}-${this.#installations++}`;
     this.#gateway = name;
     if (old !== undefined) await commit(databases.sb, (txn) => txn.delete("Chassis", old._uuid));
@@ -236,6 +304,18 @@ export class DeploymentZone {
 
   listSwitches(): string[] {
     return Array.from(this.#zone.view.nb.Logical_Switch, ({ name }) => name).sort();
+  }
+
+  /** Lists the ports that have both tunnel keys. */
+  listPorts(): TenantPort[] {
+    const { nb } = this.#zone.view;
+    return [...nb.Logical_Switch].flatMap(({ name: tenant, other_config, ports }) =>
+      nb.Logical_Switch_Port.follow(ports).flatMap(({ name, type, options }) => {
+        const keys = [other_config, options].map((map) => map.get("requested-tnl-key"));
+        if (keys.includes(undefined)) return [];
+        return [{ zone: this.name, tenant, name, isRemote: type === "remote", keys: keys.join(" ") }];
+      }),
+    );
   }
 
   /** Deletes a tenant's router and its port. The zone does not attach that tenant again. */
@@ -368,7 +448,7 @@ export class DeploymentZone {
   }
 
   #formatPortName(tenant: string): string {
-    return `${tenant}-${this.name}`;
+    return formatTenantPortName(tenant, this.name);
   }
 
   #changeNb(change: (txn: Transaction<Schemas["nb"]>) => void): Promise<void> {
