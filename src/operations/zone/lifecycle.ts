@@ -5,7 +5,7 @@
 import { describeRelabeling } from "#core/connection/endpoints";
 import { isDrainReverted } from "#core/model/index";
 import type { DatabaseEdit } from "#core/model/tables/database-edit";
-import { ADVERTISE_OPTION, DRAINED_OPTION, isTrue } from "#core/schema/keys/index";
+import { ADVERTISE_OPTION, CONTROLLER_MODE_KEY, DRAINED_OPTION, isTrue } from "#core/schema/keys/index";
 import type { NBGlobal } from "#core/schema/nb";
 import { is, requireArguments } from "#core/util/arguments";
 import { formatCountedNoun } from "#core/util/counted-noun";
@@ -275,7 +275,7 @@ export async function decommissionZone(
 
 /**
  * Changes `NB_Global.name`, and waits until the zone's controller has renamed the zone in IC-SB, like
- * `ovn-icctl az rename`.
+ * `ovn-icctl az rename`. With RBAC, or if the zone runs from cron, the function renames the zone in IC-SB itself.
  *
  * @throws ChangeError if the plan is refused or cannot be committed
  * @throws ProblemError if the new name is empty or in use, or the zone's NB cannot be read
@@ -323,13 +323,15 @@ export async function renameZone(
         hints: [`change ${name} to ${next} under "zones" in each manifest`],
       });
     // A restricted controller cannot rename its zone in IC-SB, and OVN's controller does not update owners.
+    // A run from cron cannot rename the zone either, because only a running controller has seen the old name.
     const renameRows: DatabaseEdit<"icSb"> = {
       database: "icSb",
       zone: null,
       fill: (txn) => renameZoneRow(txn, name, next),
     };
+    const runsFromCron = CONTROLLER_MODE_KEY.get(findNbGlobal(deployment, zone)) === "cron";
     const renamesRows =
-      deployment.ic.hasRbac &&
+      (deployment.ic.hasRbac || runsFromCron) &&
       [name, next].some((zoneName) => deployment.ic.icSbIndexes.zoneByName.has(zoneName));
     if (deployment.loadedZones.get(zone)?.view.restricted === true)
       warnings.push({

@@ -13,6 +13,7 @@ import {
   listLearnedRoutes,
   selectRows,
   setGateway,
+  startTwoSyncedZones,
   startTwoZones,
   writeDatabase,
 } from "#test/harness/zones/zones";
@@ -128,6 +129,17 @@ test("a zone is renamed without --force while its controller is stopped, and the
     status: 4,
     stderr: expect.stringContaining("ovn-icctl az adopt az2 rome"),
   });
+});
+
+test("a zone that runs from cron is renamed completely, and its next run advertises a new route", async () => {
+  const sandbox = await startTwoSyncedZones();
+  const runCronJob = (zone: string) =>
+    runOvnIc(sandbox, "sync", `--zone=${zone}`, "--cron=60", writeConfig(sandbox, { [zone]: "az2" }));
+  await runCronJob("az2");
+  expect(await runOvnIc(sandbox, "az", "rename", "az2", "rome", "--yes")).toMatchObject({ status: 0 });
+  await sandbox.run("ovn-nbctl", ["lr-route-add", "lr1", "172.16.0.0/16", "10.0.2.9"], "az2");
+  expect(await runCronJob("rome")).toMatchObject({ status: 0 });
+  expect(await listAdvertisedRoutes(sandbox, "rome")).toHaveLength(2);
 });
 
 test("a zone is in use while another zone has a static route or policy with a next hop in it", async () => {
