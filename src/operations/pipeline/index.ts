@@ -19,6 +19,7 @@ export type {
   Verification,
 } from "./plan/run-types.ts";
 export { CHANGE_OPTIONS, ChangeError } from "./plan/run-types.ts";
+export { listSuspendedZones } from "./plan/validate.ts";
 export { getZoneWaiver, isWaived, listWaivedZones } from "./plan/waivers.ts";
 export type { IcTableSelection, OpenDatabase } from "./session/session.ts";
 export { ChangeSession, SESSION } from "./session/session.ts";

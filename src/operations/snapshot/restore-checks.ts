@@ -78,6 +78,15 @@ function listZoneUuids({ ic, zones }: DeploymentState): string[] {
   ];
 }
 
+/** Lists the zones whose NB, or whose recorded IC-NB, is known to the snapshot. */
+export function listSnapshotZones(snapshot: DeploymentState, live: DeploymentState): string[] {
+  const saved = new Set(listZoneUuids(snapshot));
+  return [...live.loadedZones.values()].flatMap(({ name, view }) => {
+    const global = view.nb.NB_Global.first();
+    return [global?._uuid, IC_NB_UUID_KEY.get(global)].some((uuid) => saved.has(uuid ?? "")) ? name : [];
+  });
+}
+
 /**
  * Warns about transit switch ports that are in the snapshot but no longer exist in their zones. A controller
  * deletes these ports when their transit switch is deleted, and restoring a snapshot does not modify the zone

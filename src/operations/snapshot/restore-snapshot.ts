@@ -20,7 +20,13 @@ import { DEPLOYMENT, DeploymentState } from "#deployment/state/deployment-state"
 import { SnapshotError } from "#deployment/state/dump-codec";
 import { hasRedactedValues } from "#deployment/state/redact";
 import type { ChangeOptions, ChangeRequest, ChangeResult, ChangeSession } from "../pipeline/index.ts";
-import { applyChange, CHANGE_OPTIONS, listZoneScopes, SESSION } from "../pipeline/index.ts";
+import {
+  applyChange,
+  CHANGE_OPTIONS,
+  listSuspendedZones,
+  listZoneScopes,
+  SESSION,
+} from "../pipeline/index.ts";
 import { IcDatabase } from "../rbac/database.ts";
 import { verifyListener } from "../rbac/probe-listener.ts";
 import type { RestoreSource } from "./restore.ts";
@@ -28,6 +34,7 @@ import { isZoneOwnedTable, restoreDatabase } from "./restore.ts";
 import {
   checkSameDeployment,
   listOmittedData,
+  listSnapshotZones,
   listUnrestorablePorts,
   listUnsupportedData,
 } from "./restore-checks.ts";
@@ -93,8 +100,8 @@ function getSelectingTable(table: string): string {
 /**
  * Restores all tables and columns of the IC databases from a snapshot, like `ovn-icctl snapshot restore`. Existing
  * listeners, TLS settings and roles, and the IC-SB rows of registered zones, are kept. The plan has an error if the
- * snapshot belongs to another deployment. The verification is `incomplete` if saved data cannot be restored, or if
- * a listener that zones need does not work.
+ * snapshot belongs to another deployment. The verification is `incomplete` if saved data cannot be restored, if
+ * a listener that zones need does not work, or if a recreated IC-NB still lacks a switch or router that a zone uses.
  *
  * @throws ChangeError if the plan is refused or cannot be committed
  * @example const { status } = await restoreSnapshot(session, prepareRestore(dumps));
@@ -138,6 +145,7 @@ export async function restoreSnapshot(
         manualSteps,
         scopes: listZoneScopes(live).filter(({ zone }) => isRestored(zone)),
         awaitedControllers: [...restore.snapshot.zones.keys()].filter(isRestored),
+        confirmedZones: listSnapshotZones(restore.snapshot, live),
         requiresPeers: true,
         isOptional: () => true,
       };
@@ -147,7 +155,8 @@ export async function restoreSnapshot(
     const probes = IC_DATABASES.flatMap((database) =>
       tlsListeners[database].map((target) => verifyListener(new IcDatabase(database, session), target)),
     );
-    return addManualSteps(result, (await Promise.all(probes)).flat());
+    const listenerProblems = (await Promise.all(probes)).flat();
+    return addManualSteps(result, [...listenerProblems, ...listSuspendedZones(await session.refresh())]);
   } finally {
     await Promise.all(clients.map((client) => client.close()));
   }
@@ -251,9 +260,9 @@ function listLostPorts(
  * Makes the result `incomplete` if manual steps remain. They take precedence over a timeout, because a zone that
  * is locked out cannot apply the change.
  */
-function addManualSteps(result: ChangeResult, listenerProblems: readonly Problem[]): ChangeResult {
+function addManualSteps(result: ChangeResult, laterSteps: readonly Problem[]): ChangeResult {
   const { plan, verification } = result;
-  const steps = [...plan.manualSteps, ...listenerProblems];
+  const steps = [...plan.manualSteps, ...laterSteps];
   if (steps.length === 0) return result;
   const findings = [...new Set([...steps, ...(verification?.findings ?? [])])];
   const verdict = verification?.result === "failed" ? "failed" : "incomplete";

@@ -1,7 +1,8 @@
 /**
  * Restores an IC database from a snapshot, in one transaction. The schemas determine the tables, columns and
  * references. Existing rows keep their UUIDs. Missing rows are recreated with their original UUIDs, because the
- * tunnel keys of transit routers depend on those UUIDs.
+ * tunnel keys of transit routers depend on those UUIDs. A missing global row gets a new UUID, so that the zones
+ * detect a recreated database, and keep the rows that are newer than the snapshot.
  *
  * IC-NB holds configuration and is restored exactly. In IC-SB, only missing rows are restored, and the gateways,
  * ports and routes of registered zones are left to their controllers.
@@ -98,9 +99,11 @@ class Restorer {
     const zones = this.#listMissingZones();
     const missing = new Map(this.#tables.map((table) => [table, this.#listMissingRows(table, zones)]));
     const skipped = this.#skipUnresolvableRows(missing);
-    for (const [{ name }, rows] of missing)
+    for (const [{ name }, rows] of missing) {
+      const keepsUuid = keepUuids && name !== IC_GLOBAL_TABLES[saved.database];
       for (const { _uuid } of rows)
-        this.#uuidMap.set(_uuid, this.#txn.insert(name, {}, keepUuids ? { uuid: _uuid } : {}));
+        this.#uuidMap.set(_uuid, this.#txn.insert(name, {}, keepsUuid ? { uuid: _uuid } : {}));
+    }
     for (const table of this.#tables) {
       const isReverted = isWanted(table.name) && !ACCESS_TABLES.has(table.name);
       for (const row of saved.rows.table(table.name)) this.#write(table, row, isReverted);

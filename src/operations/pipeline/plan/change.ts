@@ -119,6 +119,11 @@ export interface ChangeRequest {
   readonly awaitedPorts?: readonly string[];
   /** The zones whose controllers must work after the change, even if they have no rows to write. */
   readonly awaitedControllers?: readonly string[];
+  /**
+   * The zones that are known to belong to the deployment, even if they have recorded another IC-NB. The change may
+   * leave them suspended.
+   */
+  readonly confirmedZones?: readonly string[];
   /** Whether verification waits until the timeout for a zone that runs from cron. Default: false. */
   readonly waitsForCron?: boolean;
   /** The parts that are verified if the plan is empty. Default: the zones of the edits. */

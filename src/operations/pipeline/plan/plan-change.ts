@@ -29,6 +29,7 @@ import {
   findMismatchErrors,
   findOtherIcNbErrors,
   listAffectedZones,
+  listSuspendedZones,
 } from "./validate.ts";
 
 function createNotConvergingProblem(): Problem {
@@ -57,7 +58,7 @@ export async function planChange(
   request: ChangeRequest,
   scope: DomainSelector | null = null,
 ): Promise<ChangePlan> {
-  const { edits, errors = [], warnings = [], retiredZones = [] } = request;
+  const { edits, errors = [], warnings = [], retiredZones = [], confirmedZones = [] } = request;
   const editing = new SimulatedDeployment(unscoped, retiredZones);
   const steps: PlanStep[] = [];
   for (const edit of edits) {
@@ -87,9 +88,12 @@ export async function planChange(
       ? editing
       : new SimulatedDeployment(deployment, retiredZones, restrictToDomains(editing.getState(), scope).rows);
   const edited = simulation.getState();
+  const suspended = listSuspendedZones(edited).filter(({ zone }) => confirmedZones.includes(zone ?? ""));
   const editErrors = [
-    ...findOtherIcNbErrors(unscoped, retiredZones),
-    ...findMismatchErrors(deployment, edited),
+    ...findOtherIcNbErrors(unscoped, [...retiredZones, ...confirmedZones]),
+    ...findMismatchErrors(deployment, edited).filter(
+      ({ zone }) => !suspended.some((other) => other.zone === zone),
+    ),
     ...findDeletedInUseErrors(edited, steps),
   ];
   // The simulated states omit the databases of retired zones. The rows in those databases must not be counted
@@ -190,6 +194,7 @@ export async function planChange(
     ],
     warnings: [
       ...warnings,
+      ...suspended,
       ...attachmentWarnings,
       ...findDownTunnelWarnings(deployment, after),
       ...diagnosis.warnings,

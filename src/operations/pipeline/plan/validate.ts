@@ -2,6 +2,7 @@
 
 import { findInconsistentZones } from "#analysis/doctor/index";
 import { isIcDatabaseReplaced } from "#core/model/index";
+import { findOrphans, formatOrphans } from "#core/model/recovery/ic-database-reset";
 import { IC_NB_UUID_KEY, TRANSIT_SWITCH_PORT_OPTION } from "#core/schema/keys/index";
 import type { ForwardingDiff } from "#core/sync/impact/forwarding-state";
 import type { RowDescription } from "#core/sync/plan/index";
@@ -123,16 +124,26 @@ export function findMismatchErrors(before: DeploymentState, edited: DeploymentSt
   }));
 }
 
+/** Reports zones that do not synchronize, because a recreated IC-NB lacks resources that they use. */
+export function listSuspendedZones({ loadedZones }: DeploymentState): Problem[] {
+  return [...loadedZones.values()].flatMap(({ name: zone, view }) => {
+    const orphans = findOrphans(view);
+    if (orphans === null) return [];
+    const text = `synchronization is suspended while IC-NB lacks the zone's ${formatOrphans(orphans)}`;
+    return { zone, text, hints: [{ argv: suggestArgv("doctor", "--check", "IC0211") }] };
+  });
+}
+
 /**
  * Reports zones whose controllers use a different IC-NB. `findMismatchErrors` does not detect this problem if
  * the two IC-NB databases have transit switches with the same names.
  */
-export function findOtherIcNbErrors(deployment: DeploymentState, retiredZones: readonly string[]): Problem[] {
+export function findOtherIcNbErrors(deployment: DeploymentState, exemptZones: readonly string[]): Problem[] {
   const zones = [...deployment.loadedZones.values()].filter(({ view }) => isIcDatabaseReplaced(view, "icNb"));
   if (zones.length === 0) return [];
   // A change may repair an inconsistent zone, so `findMismatchErrors` checks such zones after the edits are
   // applied.
-  const skipped = new Set([...findInconsistentZones(deployment).keys(), ...retiredZones]);
+  const skipped = new Set([...findInconsistentZones(deployment).keys(), ...exemptZones]);
   const text =
     "the zone previously used a different IC-NB, so the configured IC-NB may belong to another deployment";
   const hint = {

@@ -45,6 +45,8 @@ test("restore preserves UUIDs and tunnel keys, never lowers the sequence number,
   await runOvnIc(sandbox, "snapshot", "save", file);
   const switches = () => sandbox.run("ovn-ic-nbctl", ["ts-list"]);
   const before = await switches();
+  const readIdentity = () => sandbox.run("ovn-ic-nbctl", ["get", "IC_NB_Global", ".", "_uuid"]);
+  const identity = await readIdentity();
   await ask(3);
   await sandbox.run("ovn-ic-nbctl", ["ts-del", "ts1", "--", "ts-add", "ts7"]);
   await settled();
@@ -58,6 +60,7 @@ test("restore preserves UUIDs and tunnel keys, never lowers the sequence number,
   await settled();
   expect(await listLearnedRoutes(sandbox, "az1")).toHaveLength(1);
   expect(await switches()).toBe(before);
+  expect(await readIdentity()).toBe(identity);
   expect(await asked()).toEqual([[8]]);
   await ask(9);
   expect(await runOvnIc(sandbox, "snapshot", "restore", file, "--yes")).toMatchObject({

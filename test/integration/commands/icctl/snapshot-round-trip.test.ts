@@ -18,7 +18,14 @@ import {
 import { runOrThrow } from "#test/harness/programs/process";
 import { writeNewestSchemas } from "#test/harness/schemas/newest";
 import { expectEventually } from "#test/harness/wait";
-import { createTestController, listAdvertisedRoutes, startTwoSyncedZones } from "#test/harness/zones/zones";
+import {
+  attachToSwitch,
+  createTestController,
+  listAdvertisedRoutes,
+  listLearnedRoutes,
+  startTwoSyncedZones,
+  startTwoZones,
+} from "#test/harness/zones/zones";
 
 type IcSchemas = Readonly<Record<"icNb" | "icSb", OvsSchema>>;
 
@@ -54,7 +61,10 @@ async function convertDatabases(sandbox: Sandbox, schemas: IcSchemas): Promise<v
   }
 }
 
-/** Returns the output of `ovsdb-client dump` for both databases, without the status of the listeners. */
+/**
+ * Returns the output of `ovsdb-client dump` for both databases, without the status of the listeners and the UUIDs
+ * of the global rows.
+ */
 async function dumpDatabases(sandbox: Sandbox): Promise<unknown[]> {
   const dump = (remote: string) => runOrThrow(["ovsdb-client", "dump", "--format=json", remote]);
   const lines = (await Promise.all([dump(sandbox.icNb), dump(sandbox.icSb)])).join("").trim().split("\n");
@@ -62,7 +72,9 @@ async function dumpDatabases(sandbox: Sandbox): Promise<unknown[]> {
     const { caption, headings, data }: { caption: string; headings: string[]; data: unknown[][] } =
       JSON.parse(line);
     const isKept = (i: number) =>
-      caption !== "Connection table" || !/^(status|is_connected)$/.test(headings[i] ?? "");
+      !/^(Connection table (status|is_connected)|IC_.B_Global table _uuid)$/.test(
+        `${caption} ${headings[i]}`,
+      );
     return {
       caption,
       headings,
@@ -111,6 +123,75 @@ test("a round trip on the oldest release restores all rows, and prints the comma
   expect(command).toContain("inactivity_probe=7000");
   await runOrThrow(["sh", "-c", command], { ...process.env, ...sandbox.env });
   expect(await withListener.restore()).toMatchObject({ status: 0, stdout: "No changes.\n" });
+});
+
+async function runCronJob(sandbox: Sandbox, zone: string): Promise<number | null> {
+  return (await runOvnIc(sandbox, "sync", `--zone=${zone}`, "--cron=60", "--quiet")).status;
+}
+
+const listPorts = (sandbox: Sandbox) => sandbox.run("ovn-nbctl", ["lsp-list", "ts2"], "az2");
+
+test.each([
+  ["no rows", false],
+  ["only a global row", true],
+])(
+  "after a restore into an IC-NB with %s, a cron zone keeps a newer switch and its port",
+  async (_, isInitialized) => {
+    const sandbox = await startTwoSyncedZones();
+    const { restore } = await save(sandbox);
+    await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);
+    await runCronJob(sandbox, "az2");
+    await attachToSwitch(sandbox, "az2", 2, "ts2");
+    expect(await runCronJob(sandbox, "az2")).toBe(0);
+    const ports = await listPorts(sandbox);
+    await recreateDatabases(sandbox, SCHEMAS);
+    if (isInitialized) await sandbox.run("ovn-ic-nbctl", ["init"]);
+    const suspension = expect.stringMatching(/az2: .*suspended.* ts2/);
+    expect(await restore("--dry-run")).toMatchObject({ status: 2, stderr: suspension });
+    expect(await restore()).toMatchObject({ status: 6, stderr: suspension });
+    expect(await runCronJob(sandbox, "az2")).toBe(1);
+    expect(await listPorts(sandbox)).toBe(ports);
+
+    await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);
+    expect(await runCronJob(sandbox, "az2")).toBe(0);
+    expect(await listPorts(sandbox)).toBe(ports);
+  },
+);
+
+test("after a restore, running daemons keep a newer switch, and resume when it is recreated", async () => {
+  const { sandbox, settled } = await startTwoZones({}, { schemas: writeNewestSchemas() });
+  const { restore } = await save(sandbox);
+  await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);
+  await settled();
+  await attachToSwitch(sandbox, "az2", 2, "ts2");
+  await settled();
+  const ports = await listPorts(sandbox);
+  await recreateDatabases(sandbox, SCHEMAS);
+  expect(await restore()).toMatchObject({
+    status: 6,
+    stderr: expect.stringMatching(/az2: .*suspended.* ts2/),
+  });
+  expect(await listPorts(sandbox)).toBe(ports);
+
+  await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);
+  await sandbox.run("ovn-nbctl", ["lr-route-add", "lr1", "172.16.0.0/16", "10.0.1.9"], "az1");
+  await expectEventually(
+    async () => String(await listLearnedRoutes(sandbox, "az2")).includes("172.16."),
+    true,
+  );
+  expect(await listPorts(sandbox)).toBe(ports);
+});
+
+test("after a restore, a cron zone keeps a learned route that is newer than the snapshot", async () => {
+  const sandbox = await startTwoSyncedZones();
+  for (const zone of ["az1", "az2"]) await runCronJob(sandbox, zone);
+  const { restore } = await save(sandbox);
+  await sandbox.run("ovn-nbctl", ["lr-route-add", "lr1", "172.16.0.0/16", "10.0.2.9"], "az2");
+  for (const zone of ["az2", "az1"]) await runCronJob(sandbox, zone);
+  await recreateDatabases(sandbox, SCHEMAS);
+  expect([0, 4]).toContain((await restore()).status);
+  await runCronJob(sandbox, "az1");
+  expect(await listLearnedRoutes(sandbox, "az1")).toHaveLength(2);
 });
 
 test("restore names the local sockets if the empty servers have no listeners", async () => {
