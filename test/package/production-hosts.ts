@@ -19,8 +19,11 @@ export const HOST_NAMES = ["az1", "az2", "az3"] as const;
 export type HostName = (typeof HOST_NAMES)[number];
 
 const BRIDGE = "underlay";
-/** `set -e` ignores a failure within an `&&` list. This trap ends the script after any failure except that of a `[` test. */
-const STOP_AFTER_FAILURE = `trap '[[ $? = 0 || $previous = "[ "* ]] || exit 1; previous=$BASH_COMMAND' DEBUG`;
+/**
+ * `set -e` ignores a failure within an `&&` list. This trap ends the script after any failure, except that of a `[`
+ * test or of a command whose status is tested next.
+ */
+const STOP_AFTER_FAILURE = `trap '[[ $? = 0 || $previous = "[ "* || $BASH_COMMAND = "[[ \\$? "* ]] || exit 1; previous=$BASH_COMMAND' DEBUG`;
 const execute = promisify(execFile);
 const getNumber = (name: HostName) => HOST_NAMES.indexOf(name) + 1;
 

@@ -288,7 +288,7 @@ describe("on Debian 13", () => {
   );
 
   test("a snapshot restores the IC databases after the loss of all files, and a newer transit switch keeps its port", async () => {
-    allowWarnings(DISCONNECTED, RELAY_UNUSABLE);
+    allowWarnings(DISCONNECTED, RELAY_UNUSABLE, /IC-[NS]B was recreated/);
     await guide.runSection("Backups");
     await on("az1").runScript(`
     ovn-ic-nbctl --db=unix:/run/ovn/ovn_ic_nb_db.sock --no-leader-only ts-add ts2
