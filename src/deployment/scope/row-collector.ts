@@ -405,6 +405,21 @@ export class RowCollector {
     }
   }
 
+  /**
+   * Adds the transit switch or router of a zone's copy, and those that have the copy's tunnel key in any SB. A zone
+   * that is behind can use a key that IC-SB no longer has.
+   */
+  #addTransitOfCopy(zone: ScopedZone, copy: LogicalSwitch | LogicalRouter, transit: string): void {
+    this.#addTransit(transit);
+    // The interconnection includes all copies anyway.
+    if (this.#selector.isInterconnection) return;
+    for (const { tunnel_key: key } of listDatapaths(zone, copy))
+      this.#enqueue("key in SB", String(key), () => {
+        for (const other of this.zones)
+          for (const name of listTransitsWithKey(other, key)) this.#addTransit(name);
+      });
+  }
+
   /** Adds every port with a name. The name of a transit port must be unique in all databases. */
   #addPortName(name: string, zones = this.zones): void {
     if (name === "") return;
@@ -450,12 +465,12 @@ export class RowCollector {
       const { nb } = zone;
       this.#selectWithReferences(nb, "Logical_Router", router);
       this.#addRouterId(router._uuid);
-      this.#addBindings(zone, router, DATAPATH_ROUTER_KEY.name);
+      this.#addBindings(zone, router);
       // A suggested command can refer to a router by name only if the name is unique.
       if (this.#selector.isInterconnection && router.name !== "")
         for (const other of nb.list("Logical_Router", "name", router.name)) this.#addRouter(zone, other);
       const transit = TRANSIT_ROUTER_OPTION.get(router);
-      if (transit !== undefined) this.#addTransit(transit);
+      if (transit !== undefined) this.#addTransitOfCopy(zone, router, transit);
       for (const port of nb.follow("Logical_Router_Port", router.ports)) {
         for (const peer of port.peer === null ? [] : nb.list("Logical_Router_Port", "name", port.peer))
           this.#addRouterOf(zone, peer);
@@ -514,9 +529,9 @@ export class RowCollector {
   #addSwitch(zone: ScopedZone, row: LogicalSwitch): void {
     this.#enqueue(`switch in ${zone.name}`, row._uuid, () => {
       this.#selectWithReferences(zone.nb, "Logical_Switch", row);
-      this.#addBindings(zone, row, DATAPATH_SWITCH_KEY.name);
+      this.#addBindings(zone, row);
       const transit = TRANSIT_SWITCH_KEY.get(row);
-      if (transit !== undefined) this.#addTransit(transit);
+      if (transit !== undefined) this.#addTransitOfCopy(zone, row, transit);
       const ports = listPorts(zone, row);
       // Until all ports are read, it is unknown whether the switch is an external network.
       if (!hasAllPorts(zone, row)) return;
@@ -546,7 +561,7 @@ export class RowCollector {
   }
 
   /** Adds the SB rows of a logical switch or router. */
-  #addBindings(zone: ScopedZone, owner: LogicalSwitch | LogicalRouter, key: string): void {
+  #addBindings(zone: ScopedZone, owner: LogicalSwitch | LogicalRouter): void {
     const { nb, sb } = zone;
     this.#bindingSteps.push(() => {
       // An external network also has the ports of other domains.
@@ -555,11 +570,7 @@ export class RowCollector {
           .filter((port) => !nb.isSelected("Logical_Switch_Port", port))
           .map((port) => port.name),
       );
-      const datapaths = [
-        ...sb.list("Datapath_Binding", "external_ids", owner._uuid, key),
-        ...sb.list("Datapath_Binding", "nb_uuid", owner._uuid),
-      ];
-      for (const datapath of new Set(datapaths)) {
+      for (const datapath of listDatapaths(zone, owner)) {
         sb.select("Datapath_Binding", datapath);
         for (const row of sb.list("Learned_Route", "datapath", datapath._uuid))
           sb.select("Learned_Route", row);
@@ -618,6 +629,29 @@ function listFollowedColumns<D extends DatabaseName>(database: D, table: TableOf
   );
   // The cast is safe because `isDomainTable` has checked the names.
   return columns as { column: string; target: TableOf<D> }[];
+}
+
+/** Lists the SB datapaths of a logical switch or router. */
+function listDatapaths({ sb }: ScopedZone, owner: LogicalSwitch | LogicalRouter): Set<DatapathBinding> {
+  const key = "acls" in owner ? DATAPATH_SWITCH_KEY : DATAPATH_ROUTER_KEY;
+  return new Set([
+    ...sb.list("Datapath_Binding", "external_ids", owner._uuid, key.name),
+    ...sb.list("Datapath_Binding", "nb_uuid", owner._uuid),
+  ]);
+}
+
+/** Lists the transit switches and routers that have a tunnel key in a zone's SB. */
+function listTransitsWithKey({ nb, sb }: ScopedZone, key: number): string[] {
+  const uuids = sb
+    .list("Datapath_Binding", "tunnel_key", key)
+    .flatMap((row) => getDatapathNbUuid(row) ?? [])
+    .filter((uuid) => UUID_PATTERN.test(uuid));
+  const switches = nb.follow("Logical_Switch", uuids);
+  const routers = switches.length > 0 ? [] : nb.follow("Logical_Router", uuids);
+  return [
+    ...switches.flatMap((row) => TRANSIT_SWITCH_KEY.get(row) ?? []),
+    ...routers.flatMap((row) => TRANSIT_ROUTER_OPTION.get(row) ?? []),
+  ];
 }
 
 /** Selects the HA chassis group that ovn-northd creates for a port with several gateways. */

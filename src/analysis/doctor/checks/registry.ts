@@ -29,6 +29,7 @@ export { duplicateTunnelKey } from "./keys/duplicate-tunnel-key.ts";
 export { transitKeysExhausted } from "./keys/transit-keys-exhausted.ts";
 export { transitKeysLow } from "./keys/transit-keys-low.ts";
 export { tunnelKeyMismatch } from "./keys/tunnel-key-mismatch.ts";
+export { tunnelKeysCrossed } from "./keys/tunnel-keys-crossed.ts";
 export { vxlanKeyTooLarge } from "./keys/vxlan-key-too-large.ts";
 export { declaredRouterPort } from "./ports/declared-router-port.ts";
 export { duplicatePortName } from "./ports/duplicate-port-name.ts";

@@ -47,6 +47,7 @@ export const UNCONVERGED_CASES: readonly string[] = [
   "IC0407/1",
   "IC0808/2",
   "IC0809/1",
+  "IC0810/1",
 ];
 
 const useVxlanInZones: FixtureMutation = (fixture) => {
@@ -108,7 +109,7 @@ export const INTENDED_LOSSES: Readonly<Record<string, readonly string[]>> = {
 export const OWN_PATHS: readonly (readonly [cases: string, paths: readonly string[]])[] = [
   [
     `IC0212/1 IC0401/1 IC0403/1 IC0404/1 IC0405/2 IC0406/1 IC0407/1 IC0410/1 IC0412/1 IC0412/2 IC0412/3
-    IC0414/1 IC0415/1 IC0415/2 IC0416/1`,
+    IC0414/1 IC0415/1 IC0415/2 IC0416/1 IC0810/1`,
     TENANT_PATHS,
   ],
   // These faults affect a whole zone, or a gateway that both tenants use.

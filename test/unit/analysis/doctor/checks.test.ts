@@ -106,8 +106,13 @@ test("every upper-case word in a command is a placeholder, and such a command ha
 test.each(CASES)("status is not healthier than doctor for $code (case %$)", ({ mutate }) => {
   const { deployment } = diagnoseCase(mutate);
   const report = runChecks(deployment, DOCTOR_CHECKS);
-  const { zones, ic } = deriveStatus(deployment, report);
+  const { zones, ic, transits } = deriveStatus(deployment, report);
   for (const { zone, severity, code } of report.findings) {
+    // Crossed keys involve two tenants, and count against them instead of the zone.
+    if (code === "IC0810") {
+      expect(transits.map(({ state }) => state)).toEqual(["failed", "failed"]);
+      continue;
+    }
     const { state } = zones.find((zoneStatus) => zoneStatus.zone === zone) ?? ic;
     if (severity === "error") expect(state, code).toBe("failed");
     const degrades = DOCTOR_CHECKS.find((check) => check.code === code)?.degrades;

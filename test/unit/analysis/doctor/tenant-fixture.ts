@@ -52,7 +52,8 @@ function addNetwork(fixture: DeploymentFixture, n: 1 | 2, router: string, tenant
     .add(`az${n}.sb`, "Port_Binding", { logical_port: name, type: "patch", datapath: name, tunnel_key: 1 });
 }
 
-function addTenant(fixture: DeploymentFixture, tenant: number, gateways: Record<1 | 2, string>): void {
+/** Adds a healthy tenant whose ports have the same keys and addresses as those of ts1. */
+export function addTenant(fixture: DeploymentFixture, tenant: number, gateways: Record<1 | 2, string>): void {
   const { transit } = getTenantNames(tenant, 1);
   const key = TRANSIT_KEY_BASE + tenant;
   const owner = { transit_switch: transit, nb_ic_uuid: labelToUuid("icNb", "Transit_Switch", transit) };

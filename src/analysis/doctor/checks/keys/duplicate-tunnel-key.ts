@@ -1,7 +1,7 @@
-import { getSbDatapathKeys } from "#analysis/doctor/facts/keys/tunnel-keys";
+import { getOwnerName, getSbDatapathKeys } from "#analysis/doctor/facts/keys/tunnel-keys";
 import { defineCheck } from "#analysis/doctor/model/check";
 import { icSbctlFix } from "#analysis/fixes/fixes";
-import type { RowRef, ZoneView } from "#core/model/index";
+import type { RowRef } from "#core/model/index";
 import { findSwitchForTransitSwitch } from "#core/model/index";
 import type { DatapathBinding } from "#core/schema/ic-sb";
 import { TRANSIT_ROUTER_OPTION } from "#core/schema/keys/index";
@@ -63,13 +63,6 @@ export const duplicateTunnelKey = defineCheck({
 /** Deletes a datapath. The controller that holds the IC-SB lock recreates it with a free key. */
 function releaseKeyFix(datapath: string): Fix {
   return icSbctlFix("--if-exists", "destroy", "Datapath_Binding", datapath);
-}
-
-function getOwnerName(
-  { icNb }: ZoneView,
-  { transit_switch: name, nb_ic_uuid: uuid }: DatapathBinding,
-): string {
-  return icNb.Transit_Router.get(uuid)?.name ?? name;
 }
 
 /** Checks whether ovn-northd has assigned a datapath its key in every zone. Returns false if a zone was not read. */

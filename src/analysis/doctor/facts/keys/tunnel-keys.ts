@@ -1,5 +1,6 @@
 import type { ZoneView } from "#core/model/index";
 import { getDatapathNbUuid } from "#core/model/index";
+import type { DatapathBinding } from "#core/schema/ic-sb";
 import { MAX_TUNNEL_KEY_OPTION } from "#core/schema/keys/index";
 
 /**
@@ -26,4 +27,12 @@ export function getSbDatapathKeys({ sb }: ZoneView): ReadonlyMap<string, number>
   for (const datapath of sb.Datapath_Binding)
     keys.set(getDatapathNbUuid(datapath) ?? "", Number(datapath.tunnel_key));
   return keys;
+}
+
+/** Returns the name of the transit switch or router that a datapath in IC-SB belongs to. */
+export function getOwnerName(
+  { icNb }: ZoneView,
+  { transit_switch: name, nb_ic_uuid: uuid }: DatapathBinding,
+): string {
+  return icNb.Transit_Router.get(uuid)?.name ?? name;
 }

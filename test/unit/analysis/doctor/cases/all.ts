@@ -1,6 +1,7 @@
 /** The test cases of all checks except the server checks. */
 
 import { AGGREGATE_CASES } from "./aggregates.ts";
+import { CROSSED_KEY_CASES } from "./crossed-keys.ts";
 import { GATEWAY_PORT_CASES } from "./gateway-ports.ts";
 import type { CheckCase } from "./mutations.ts";
 import { PORT_CASES } from "./ports.ts";
@@ -21,6 +22,7 @@ export const CASES: readonly CheckCase[] = [
   ...ROUTE_CONFLICT_CASES,
   ...AGGREGATE_CASES,
   ...STALE_ROW_CASES,
+  ...CROSSED_KEY_CASES,
   ...TRAFFIC_LOSS_CASES,
   ...RBAC_CASES,
   ...RELEASE_CASES,
