@@ -298,12 +298,12 @@ describe.sequential("3 attached and 200 other tenants", () => {
     const sandbox = await getTenants();
     const { env, hasReadBystander } = await observeZone();
     const monitor = await startMonitor(env, "--interval=600", "--timeout=5");
-    const countPaths = async () =>
-      Object.values(await monitor.read("ovn_ic_paths")).reduce((sum, value) => sum + value, 0);
-    expect(await countPaths()).toBe(6);
+    const countPaths = () => monitor.read("ovn_ic_paths");
+    expect(await countPaths()).toEqual({ reachable: 4, blocked: 2 });
     expect(await runOvnIc(sandbox, "attach", "az1/vpc-u1", "ts-t1", "--yes")).toMatchObject({ status: 0 });
     await sandbox.run("ovn-sbctl", ["lsp-bind", "cr-lrp-vpc-u1-ts-t1", "az1-gw2"], "az1");
-    await expectEventually(countPaths, 8);
+    // Only a path that the monitor has seen working can be lost.
+    await expectEventually(countPaths, { reachable: 6, blocked: 2 });
     const baseline = await takeSnapshot("attached");
     // Without its gateways and its reserved address, the router no longer looks attached.
     await nbctl(
