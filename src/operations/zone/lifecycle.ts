@@ -322,6 +322,13 @@ export async function renameZone(
         text: "manifests that use the old name will no longer apply",
         hints: [`change ${name} to ${next} under "zones" in each manifest`],
       });
+    const runsFromCron = CONTROLLER_MODE_KEY.get(findNbGlobal(deployment, zone)) === "cron";
+    if (runsFromCron)
+      warnings.push({
+        zone: name,
+        text: "the zone's cron job will fail if it selects the zone by its old name",
+        hints: [`change --zone to ${next} in the job`],
+      });
     // A restricted controller cannot rename its zone in IC-SB, and OVN's controller does not update owners.
     // A run from cron cannot rename the zone either, because only a running controller has seen the old name.
     const renameRows: DatabaseEdit<"icSb"> = {
@@ -329,7 +336,6 @@ export async function renameZone(
       zone: null,
       fill: (txn) => renameZoneRow(txn, name, next),
     };
-    const runsFromCron = CONTROLLER_MODE_KEY.get(findNbGlobal(deployment, zone)) === "cron";
     const renamesRows =
       (deployment.ic.hasRbac || runsFromCron) &&
       [name, next].some((zoneName) => deployment.ic.icSbIndexes.zoneByName.has(zoneName));

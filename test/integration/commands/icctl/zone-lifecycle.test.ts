@@ -136,7 +136,9 @@ test("a zone that runs from cron is renamed completely, and its next run adverti
   const runCronJob = (zone: string) =>
     runOvnIc(sandbox, "sync", `--zone=${zone}`, "--cron=60", writeConfig(sandbox, { [zone]: "az2" }));
   await runCronJob("az2");
-  expect(await runOvnIc(sandbox, "az", "rename", "az2", "rome", "--yes")).toMatchObject({ status: 0 });
+  const renamed = await runOvnIc(sandbox, "az", "rename", "az2", "rome", "--yes");
+  expect(renamed.status).toBe(0);
+  expect(renamed.stdout + renamed.stderr).toContain("--zone");
   await sandbox.run("ovn-nbctl", ["lr-route-add", "lr1", "172.16.0.0/16", "10.0.2.9"], "az2");
   expect(await runCronJob("rome")).toMatchObject({ status: 0 });
   expect(await listAdvertisedRoutes(sandbox, "rome")).toHaveLength(2);

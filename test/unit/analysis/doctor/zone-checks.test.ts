@@ -310,7 +310,7 @@ const addTransitRouter =
         options: { "interconn-tr": "trp1", ...options },
       });
 const RECREATE = "ovn-ic-nbctl ts-add ts1 -- tr-add tr1 -- trp-add tr1 trp1 aa:aa:aa:aa:aa:77 10.7.0.1/24";
-const ON_PURPOSE = "if the IC database was recreated on purpose";
+const ON_PURPOSE = "if the IC database was recreated or restored on purpose";
 itSuggests("IC0211", [
   [
     "a lost transit router port",

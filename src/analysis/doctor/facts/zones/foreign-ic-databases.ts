@@ -38,7 +38,7 @@ interface ForeignIcDatabase {
   readonly fix: readonly Fix[];
 }
 
-const RECREATED_ON_PURPOSE = "the IC database was recreated on purpose";
+const RECREATED_ON_PURPOSE = "the IC database was recreated or restored on purpose";
 
 export function detectForeignIcDatabases(deployment: DeploymentState): ForeignIcDatabase[] {
   if (!deployment.hasIc) return [];
