@@ -78,8 +78,15 @@ function listZoneUuids({ ic, zones }: DeploymentState): string[] {
   ];
 }
 
-/** Lists the zones whose NB, or whose recorded IC-NB, is known to the snapshot. */
+/**
+ * Lists the zones whose NB, or whose recorded IC-NB, is known to the snapshot. The list is empty if IC-NB has switches
+ * or routers but none of the snapshot's, because that database can belong to another deployment.
+ */
 export function listSnapshotZones(snapshot: DeploymentState, live: DeploymentState): string[] {
+  const listTransitUuids = ({ ic: { icNb } }: DeploymentState) =>
+    [...icNb.Transit_Switch, ...icNb.Transit_Router].map(({ _uuid }) => _uuid);
+  const [savedTransits, liveTransits] = [new Set(listTransitUuids(snapshot)), listTransitUuids(live)];
+  if (liveTransits.length > 0 && !liveTransits.some((uuid) => savedTransits.has(uuid))) return [];
   const saved = new Set(listZoneUuids(snapshot));
   return [...live.loadedZones.values()].flatMap(({ name, view }) => {
     const global = view.nb.NB_Global.first();

@@ -158,6 +158,14 @@ test.each([
   },
 );
 
+test("restore refuses the IC databases of another deployment whose zones have the same names", async () => {
+  const [sandbox, other] = await Promise.all([startTwoSyncedZones(), startTwoSyncedZones()]);
+  const { restore } = await save(sandbox);
+  await other.run("ovn-ic-nbctl", ["ts-add", "ts2"]);
+  expect(await restore(`--ic-nb-db=${other.icNb}`, `--ic-sb-db=${other.icSb}`)).toMatchObject({ status: 1 });
+  expect(await other.run("ovn-ic-nbctl", ["ts-list"])).toContain("ts2");
+});
+
 test("after a restore, running daemons keep a newer switch, and resume when it is recreated", async () => {
   const { sandbox, settled } = await startTwoZones({}, { schemas: writeNewestSchemas() });
   const { restore } = await save(sandbox);
