@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { getInitialPortKey } from "#core/sync/plan/index";
 import { joinCtlCommands } from "#test/harness/command-line";
 import { writeNewestSchemas } from "#test/harness/schemas/newest";
 import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
@@ -135,7 +136,7 @@ describe("ports on transit switches", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect(await selectRows(sandbox, "ic.sb", "Datapath_Binding", "transit_switch")).toEqual([]);
   });
 
-  it("get the lowest free tunnel key on their switch", async () => {
+  it("get the tunnel keys that follow from their names", async () => {
     const { sandbox, settled, nbctl } = await startTwoZones();
     for (const name of ["b", "c"]) {
       await nbctl("az1", "lrp-add", "lr1", `lr1-${name}`, "aa:aa:aa:aa:bb:01", "169.254.100.77/24");
@@ -155,7 +156,8 @@ describe("ports on transit switches", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
       );
     }
     await settled();
-    const keys = (await selectRows(sandbox, "ic.sb", "Port_Binding", "tunnel_key")).flat();
-    expect(keys.map(Number).sort()).toEqual([1, 2, 3, 4]);
+    const rows = await selectRows(sandbox, "ic.sb", "Port_Binding", "logical_port,tunnel_key");
+    expect(rows).toHaveLength(4);
+    for (const [name, key] of rows) expect(Number(key)).toBe(getInitialPortKey("ts1", String(name)));
   });
 });

@@ -1,10 +1,12 @@
 /** Concurrent controllers must never assign the same tunnel key twice, and must converge in a single run. */
+
 import { execFileSync } from "node:child_process";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { startRelay } from "#client/test/fixtures/index";
 import { icNb } from "#core/schema/ic-nb";
 import { icSb } from "#core/schema/ic-sb";
 import type { WorkItem, WorkItemProblem } from "#core/sync/plan/index";
+import { getInitialPortKey } from "#core/sync/plan/index";
 import type { Sandbox } from "#sandbox/index";
 import type { LoggedTransaction } from "#test/harness/databases/transaction-log";
 import { followTransactionLog } from "#test/harness/databases/transaction-log";
@@ -102,16 +104,17 @@ it.each(["the server", "a relay"])(
     const other = (await sandbox.run("ovn-ic-sbctl", ["create", "Availability_Zone", "name=az2"])).trim();
     const relay = await startRelay({ of: { database: icSb.name, remote: sandbox.icSb } });
     onTestFinished(() => relay.stop());
+    const initialKey = getInitialPortKey("ts1", "ts1-az1");
     let taken = 0;
     /**
-     * Takes the lowest free tunnel key on ts1 just before the controller sends its transaction, so that the
+     * Takes the tunnel key that the port would get on ts1 just before the controller sends its transaction, so that the
      * controller's replica is stale. This is repeated at least ten times, and continues until the port on ts2
      * exists.
      */
     const beFaster = ({ reconciler, key }: WorkItem) => {
       const isRace = reconciler.name === "port-bindings" && key === "ts1-az1";
       if (!isRace || (taken >= 10 && az1.view.icSbIndexes.portByName.has("ts2-az1"))) return;
-      const port = { logical_port: `other${++taken}`, transit_switch: "ts1", tunnel_key: taken };
+      const port = { logical_port: `other${taken}`, transit_switch: "ts1", tunnel_key: initialKey + taken++ };
       const row = { ...port, availability_zone: ["uuid", other] };
       const insert = JSON.stringify([icSb.name, { op: "insert", table: "Port_Binding", row }]);
       execFileSync("ovsdb-client", ["transact", sandbox.icSb, insert]);
@@ -127,7 +130,7 @@ it.each(["the server", "a relay"])(
     await az1.waitUntil(() => az1.settled || az1.stuck, AbortSignal.timeout(WAIT_TIMEOUT_MS));
     expect(problems.map(({ text }) => text)).toEqual([]);
     expect(taken).toBeGreaterThanOrEqual(10);
-    expect(az1.view.icSbIndexes.portByName.get("ts1-az1")?.tunnel_key).toBe(taken + 1);
+    expect(az1.view.icSbIndexes.portByName.get("ts1-az1")?.tunnel_key).toBe(initialKey + taken);
   },
 );
 

@@ -1,7 +1,9 @@
 /** Tests transit routers and their ports. This feature needs the newest schemas. */
+
 import { describe, expect, it } from "vitest";
 import { icNb } from "#core/schema/ic-nb";
 import { icSb } from "#core/schema/ic-sb";
+import { getInitialPortKey } from "#core/sync/plan/index";
 import { writeNewestSchemas } from "#test/harness/schemas/newest";
 import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
 import type { TestController } from "#test/harness/zones/zones";
@@ -67,7 +69,11 @@ describe("transit routers", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
         "trp1",
         MAC,
         "10.99.0.1/24",
-        { "interconn-tr": "trp1", "requested-chassis": "gw1", "requested-tnl-key": "1" },
+        {
+          "interconn-tr": "trp1",
+          "requested-chassis": "gw1",
+          "requested-tnl-key": String(getInitialPortKey("tr1", "trp1")),
+        },
       ]);
     }
     expect(listPortBindings(az1)).toEqual([["trp1", "tr1", MAC, "az1"]]);

@@ -1,9 +1,13 @@
 /** Tests transit switch ports that are defined in IC-NB. This feature needs the newest schemas. */
+
 import { describe, expect, it } from "vitest";
 import { icNb } from "#core/schema/ic-nb";
+import { getInitialPortKey } from "#core/sync/plan/index";
 import { writeNewestSchemas } from "#test/harness/schemas/newest";
 import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
 import { selectRows, startTwoZones, syncOnce, writeDatabase } from "#test/harness/zones/zones";
+
+const P1_KEY = String(getInitialPortKey("ts1", "p1"));
 
 type RequestedPort = { name: string; type?: string; chassis?: string; peer?: string; addresses?: string[] };
 
@@ -55,7 +59,7 @@ describe("transit switch ports in IC-NB", { timeout: 2 * WAIT_TIMEOUT_MS }, () =
         "",
         [ADDRESS],
         null,
-        { "interconn-tsp": "p1", "requested-tnl-key": "3" },
+        { "interconn-tsp": "p1", "requested-tnl-key": P1_KEY },
       ]);
     }
     await Promise.all([az1.close(), az2.close()]);
@@ -68,7 +72,7 @@ describe("transit switch ports in IC-NB", { timeout: 2 * WAIT_TIMEOUT_MS }, () =
       chassis: "gw2",
       addresses: [ADDRESS, "unknown"],
     });
-    const options = { "interconn-tsp": "p1", "requested-tnl-key": "3", "requested-chassis": "gw2" };
+    const options = { "interconn-tsp": "p1", "requested-tnl-key": P1_KEY, "requested-chassis": "gw2" };
     expect(binding("p1")).toEqual(["ts1", ADDRESS, "gw2", "az2", "transit-switch-port"]);
     expect(port("az2", "p1")).toEqual(["", [ADDRESS, "unknown"].sort(), null, options]);
     expect(port("az1", "p1")).toEqual(["remote", [ADDRESS, "unknown"].sort(), null, options]);
@@ -107,7 +111,7 @@ describe("transit switch ports in IC-NB", { timeout: 2 * WAIT_TIMEOUT_MS }, () =
       "router",
       [],
       null,
-      { "interconn-tsp": "p1", "requested-tnl-key": "3", "router-port": "lrp9" },
+      { "interconn-tsp": "p1", "requested-tnl-key": P1_KEY, "router-port": "lrp9" },
     ]);
     await set({ type: "switch", peer: "other" });
     await settled();
@@ -115,7 +119,7 @@ describe("transit switch ports in IC-NB", { timeout: 2 * WAIT_TIMEOUT_MS }, () =
       "switch",
       [],
       "other",
-      { "interconn-tsp": "p1", "requested-tnl-key": "3" },
+      { "interconn-tsp": "p1", "requested-tnl-key": P1_KEY },
     ]);
     await inb((transaction, replica) => {
       for (const row of replica.table("Transit_Switch"))
