@@ -13,8 +13,10 @@ import {
   NO_DYNAMIC_LEARNING_OPTION,
   ROUTER_PORT_OPTION,
   TRANSIT_SWITCH_KEY,
+  TUNNEL_KEY_OPTION,
 } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
+import { getInitialPortKey } from "#core/sync/plan/index";
 import { setConfiguredPriority } from "../gateway/gateway-drain.ts";
 import { deriveMac } from "../ipam/address-pool.ts";
 import { diffGateways } from "./gateways.ts";
@@ -173,8 +175,7 @@ export function ensureAttachment(txn: NbTransaction, spec: AttachmentSpec): Atta
     ({ router: { name } }) => spec.isNamed !== true || name === spec.routerPort,
   );
   const routerPort = known?.router._uuid ?? addRouterPort(txn, attachment, spec);
-  const switchPort =
-    known?.switch._uuid ?? addSwitchPort(txn, attachment.localSwitch, spec.switchPort, spec.routerPort);
+  const switchPort = known?.switch._uuid ?? addTransitSwitchPort(txn, attachment, spec);
   if (spec.networks !== null) txn.update("Logical_Router_Port", routerPort, { networks: spec.networks });
   if (spec.mac !== null) txn.update("Logical_Router_Port", routerPort, { mac: spec.mac });
   for (const [option, value] of spec.options)
@@ -225,12 +226,30 @@ function addRouterPort(
   return port;
 }
 
+/**
+ * Adds the switch port with the tunnel key that the controller will choose. If the key changed after ovn-northd had
+ * bound the port, ovn-controller 23.03 would keep the old key, and misapply the switch's ACLs until a recompute.
+ */
+function addTransitSwitchPort(
+  txn: NbTransaction,
+  { localSwitch }: RouterAttachment,
+  { transitSwitch, switchPort, routerPort }: AttachmentSpec,
+): Uuid<"Logical_Switch_Port"> {
+  const key = String(getInitialPortKey(transitSwitch, switchPort));
+  const isTaken = localSwitch.ports.some(
+    (uuid) => TUNNEL_KEY_OPTION.get(txn.get("Logical_Switch_Port", uuid)) === key,
+  );
+  const options = isTaken ? {} : { [TUNNEL_KEY_OPTION.name]: key };
+  return addSwitchPort(txn, localSwitch, switchPort, routerPort, options);
+}
+
 /** Connects a switch to a router port, unless it is connected. @throws PreconditionError if the name is in use */
 export function addSwitchPort(
   txn: NbTransaction,
   end: LogicalSwitch,
   name: string,
   routerPort: string,
+  otherOptions: Readonly<Record<string, string>> = {},
 ): Uuid<"Logical_Switch_Port"> {
   const [known] = txn.find("Logical_Switch_Port", "name", name);
   if (known !== undefined && ROUTER_PORT_OPTION.get(known) === routerPort && end.ports.includes(known._uuid))
@@ -239,7 +258,7 @@ export function addSwitchPort(
     throw new PreconditionError(`switch port ${name} already exists; choose another name`, {
       code: "already-exists",
     });
-  const options = { [ROUTER_PORT_OPTION.name]: routerPort };
+  const options = { [ROUTER_PORT_OPTION.name]: routerPort, ...otherOptions };
   const port = txn.insert("Logical_Switch_Port", { name, type: "router", addresses: ["router"], options });
   const { peers } = getLinkIndex(txn);
   peers.set(routerPort, [...(peers.get(routerPort) ?? []), { _uuid: port }]);

@@ -33,6 +33,7 @@ export {
   findDatapathsSharingKeys,
   findDatapathsSharingKeysByOwner,
   getDatapathKeyUsage,
+  getInitialPortKey,
   hasTunnelKeyConflict,
   isKeyPendingRelease,
   listKeyOwners,

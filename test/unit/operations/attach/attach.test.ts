@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { getInitialPortKey } from "#core/sync/plan/index";
 import { copyDatabase } from "#core/sync/simulation/index";
 import type { AttachmentSpec } from "#operations/attach/attach";
 import { ensureAttachment, findAttachment } from "#operations/attach/attach";
@@ -98,4 +99,19 @@ test.each([
 ])("the aggregates %j on the port and %j on the router cause %i warnings", (aggregate, value, count) => {
   const router = { name: "lr1", options: new Map([["ic-route-aggregate", value]]) };
   expect(findRouterAggregateWarnings("az1", router, { aggregate })).toHaveLength(count);
+});
+
+test("a new switch port requests the key that the controller will choose, unless another port has it", async () => {
+  const key = String(getInitialPortKey("ts1", "to-new-ts1"));
+  const getKey = (nb: Awaited<ReturnType<typeof attach>>) =>
+    nb.table("Logical_Switch_Port").index(["name"]).get("to-new-ts1")?.options.get("requested-tnl-key");
+  expect(getKey(await attach({}))).toBe(key);
+
+  const nb = copyDatabase("nb", databases.nb);
+  const transaction = nb.transaction();
+  for (const { _uuid } of transaction.find("Logical_Switch_Port", "name", "remote"))
+    transaction.setKey("Logical_Switch_Port", _uuid, "options", "requested-tnl-key", key);
+  await transaction.commit();
+  await applyEdit({ fill: (txn) => void ensureAttachment(txn, SPEC) }, nb);
+  expect(getKey(nb)).toBeUndefined();
 });
