@@ -24,9 +24,9 @@ export interface PingDiagnosis {
   readonly hints: readonly string[];
 }
 
-/** A diagnosis with the cause that the watcher records. Only a failed path has a cause. */
+/** A diagnosis with the cause that the watcher records. Only the failures that the watcher can find have a cause. */
 export interface DiagnosisWithCause extends PingDiagnosis {
-  readonly cause?: TunnelCause;
+  readonly cause?: TunnelCause | undefined;
 }
 
 /** The facts about this gateway that help to explain a measurement. */
@@ -57,14 +57,14 @@ export function diagnosePing(measurement: PingMeasurement, context: PingContext)
   const { remotePort, gateway: remote } = target;
   const local = context.gateway.name;
   if (!target.isInSb)
-    return failure(
-      "port-not-in-sb",
+    return diagnosis(
+      "failed",
       `port ${remotePort} is in IC-SB but not in this zone's SB`,
       "check that this zone's ovn-ic and ovn-northd are running",
       suggestDoctor(),
     );
   if (remote === null)
-    return failure("port-not-bound", `port ${remotePort} is not bound to a gateway`, suggestDoctor());
+    return diagnosis("failed", `port ${remotePort} is not bound to a gateway`, suggestDoctor());
   if (tunnel === null && context.gateway.hasFlowBasedTunnels)
     return diagnosis("unknown", "not tested: flow-based tunnels are not supported");
   if (tunnel === null)
@@ -106,8 +106,8 @@ export function diagnosePing(measurement: PingMeasurement, context: PingContext)
     return failure(cause, `no reply${facts}`, ...hints);
   }
   if (measurement.dropsReplies === true)
-    return failure(
-      "replies-dropped",
+    return diagnosis(
+      "failed",
       `the tunnel works, but ${local} drops the replies before they reach the router`,
       `check that ${target.local.routerPort.logical_port} is enabled, and that no ACL on ${target.local.transitSwitch} drops ICMP`,
       suggestDoctor(),
@@ -143,7 +143,7 @@ function describeIpsec({ securityAssociation: association }: TunnelHostState): s
 
 /** A possible cause of a missing reply, and the things to check for it. */
 interface Explanation {
-  readonly cause: TunnelCause;
+  readonly cause?: TunnelCause;
   readonly hints: readonly string[];
 }
 
@@ -152,7 +152,6 @@ function explainNoReply({ target }: PingMeasurement, tunnel: TunnelPort, context
   const { transitSwitch, switchKey, routerPort, publishedGateway } = target.local;
   if (publishedGateway !== null && publishedGateway !== gateway.name)
     return {
-      cause: "gateway-not-published",
       hints: [
         `other zones do not reply to ${gateway.name}, because IC-SB binds ${routerPort.logical_port} to ${publishedGateway || "no gateway"}`,
         suggestDoctor(),
@@ -267,7 +266,7 @@ function diagnoseMtu(
   );
 }
 
-function failure(cause: TunnelCause, reason: string, ...hints: string[]): DiagnosisWithCause {
+function failure(cause: TunnelCause | undefined, reason: string, ...hints: string[]): DiagnosisWithCause {
   return { verdict: "failed", cause, reason, hints };
 }
 

@@ -4,7 +4,7 @@
  */
 
 import type { FaultId } from "#core/model/diagnostics/faults";
-import { createFaultId, createLagId, getFaultId } from "#core/model/diagnostics/faults";
+import { createFaultId, getFaultId } from "#core/model/diagnostics/faults";
 import {
   omitBypassed,
   outranksActive,
@@ -12,7 +12,6 @@ import {
   resolvePortGateways,
 } from "#core/model/gateways/gateways";
 import type { ObservedFault } from "#core/model/gateways/observed-fault";
-import type { TunnelCause } from "#core/model/gateways/tunnel-record";
 import { isCutOffFromHypervisors } from "#core/model/gateways/tunnel-record";
 import { groupByKeys, joinKey, memoizeByIdentity } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
@@ -26,9 +25,6 @@ import { findDownGateway } from "./bypassed-gateways.ts";
 import type { ActiveGateway, ObservedTunnel } from "./tunnel-observations.ts";
 import { findCurrentRecords, listActiveGateways, listObservedTunnels } from "./tunnel-observations.ts";
 import { resolveTunnelBetween } from "./tunnels.ts";
-
-/** The causes that a controller removes when it catches up. */
-const SYNC_CAUSES: readonly TunnelCause[] = ["port-not-in-sb", "port-not-bound", "gateway-not-published"];
 
 /** Lists the faults that the current records show, including the muted ones. */
 export const listObservedFaults = memoizeByIdentity((state: DeploymentState): readonly ObservedFault[] => {
@@ -143,10 +139,9 @@ function toFault(
     tunnels.length > 1
       ? `the tunnels ${subject} ${isDown ? "are down" : "drop large packets"}`
       : `the tunnel ${subject} ${isDown ? "is down" : "drops large packets"}`;
-  const causedBy: FaultId[] = [
-    ...failed.map((gateway) => createFaultId("gateway-not-working", gateway.zone.name, gateway.name)),
-    ...reasons.filter(({ cause }) => SYNC_CAUSES.includes(cause)).map((reason) => createLagId(reason.zone)),
-  ];
+  const causedBy: FaultId[] = failed.map((gateway) =>
+    createFaultId("gateway-not-working", gateway.zone.name, gateway.name),
+  );
   const id = getFaultId({ cause: "tunnel-down", zone: zone.name, text });
   const pairs = tunnels.map((tunnel) => tunnel.gateways);
   return { kind, id, zone: zone.name, gateways, tunnels: pairs, text, reasons, moves, causedBy };

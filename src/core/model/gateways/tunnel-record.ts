@@ -14,13 +14,8 @@ export const TUNNEL_STATES = ["up", "down", "unknown"] as const;
 
 /** The reasons why a tunnel is down, as the recording gateway sees them. */
 export const TUNNEL_CAUSES = [
-  /** The remote port is in IC-SB, but not in this zone's SB. */
-  "port-not-in-sb",
-  "port-not-bound",
   "no-tunnel-port",
   "tunnel-port-down",
-  /** IC-SB binds the local port to another gateway, to which the other zones reply. */
-  "gateway-not-published",
   /** The key of the transit switch is too large for VXLAN. */
   "key-too-large",
   /** `ovn-encap-ip` is not an address of the host. */
@@ -29,8 +24,6 @@ export const TUNNEL_CAUSES = [
   /** The route to the remote gateway selects a source address other than `ovn-encap-ip`. */
   "wrong-source-address",
   "no-ipsec-association",
-  /** The replies arrive, but this gateway drops them before they reach the router. */
-  "replies-dropped",
   /** There is no reply, and this host shows no fault. */
   "no-reply",
 ] as const;

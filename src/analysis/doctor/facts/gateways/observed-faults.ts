@@ -18,11 +18,8 @@ const SHOW_PORTS = ["ovs-vsctl", "show"];
 
 /** The meaning of each cause, and the command that shows more on the gateway that has recorded it. */
 const HINTS: Readonly<Record<TunnelCause, { readonly text: string; readonly argv?: readonly string[] }>> = {
-  "port-not-in-sb": { text: "SB lacks the remote port" },
-  "port-not-bound": { text: "SB does not bind the remote port" },
   "no-tunnel-port": { text: "the tunnel port is missing", argv: SHOW_PORTS },
   "tunnel-port-down": { text: "the tunnel port is down", argv: SHOW_PORTS },
-  "gateway-not-published": { text: "IC-SB binds the port to another gateway" },
   "key-too-large": { text: "the tunnel key is too large for VXLAN" },
   "encap-ip-not-local": { text: "ovn-encap-ip is not an address of the host", argv: SHOW_SETTINGS },
   "no-route": { text: "the underlay has no route", argv: ["ip", "route", "show", "table", "all"] },
@@ -31,7 +28,6 @@ const HINTS: Readonly<Record<TunnelCause, { readonly text: string; readonly argv
     text: "IPsec has no security association",
     argv: ["ovs-appctl", "-t", "ovs-monitor-ipsec", "tunnels/show"],
   },
-  "replies-dropped": { text: "the replies arrive but are dropped" },
   "no-reply": { text: "probes get no reply" },
 };
 
