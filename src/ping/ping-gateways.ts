@@ -9,7 +9,7 @@ import { ProblemError } from "#core/util/problem";
 import { suggestCommand } from "#core/util/suggested-commands";
 import { readHostStates } from "./host-state.ts";
 import type { HypervisorSessions } from "./hypervisor-sessions.ts";
-import { countHypervisorSessions } from "./hypervisor-sessions.ts";
+import { Hypervisors } from "./hypervisor-sessions.ts";
 import type { LocalGateway } from "./local-gateway.ts";
 import { createSbUnreadableError, listHostAddresses, readLocalGateway } from "./local-gateway.ts";
 import { pingTargets } from "./measure.ts";
@@ -116,9 +116,13 @@ async function selectTargets(
   let hypervisorSessions: HypervisorSessions;
   try {
     const sb = { ...gateway.sb, tls: { ...gateway.sb.tls, ...sbTls } };
-    const replica = await replicateTransitPorts(pool.open("sb", sb)).synced({ timeout });
+    const client = pool.open("sb", sb);
+    const replica = replicateTransitPorts(client);
+    const hypervisors = new Hypervisors(client, replica);
+    await replica.synced({ timeout });
+    await hypervisors.waitForLoad({ timeout });
     targets = findPingTargets(replica, gateway, directory);
-    hypervisorSessions = countHypervisorSessions(replica, gateway);
+    hypervisorSessions = hypervisors.countSessions(gateway.tunnels);
   } catch (error) {
     if (!(error instanceof OvsdbError)) throw error;
     throw createSbUnreadableError(error.message);

@@ -99,7 +99,7 @@ export type TransitPortReplica = Replica<
   MonitoredSchema<Schemas["sb"], typeof TRANSIT_PORT_TABLES>
 >;
 
-/** Replicates the rows that `findPingTargets` and `countHypervisorSessions` read. VM ports are excluded. */
+/** Replicates the rows that `findPingTargets` and `Hypervisors` read. VM ports are excluded. */
 export function replicateTransitPorts(sb: OvsdbClient<Schemas["sb"]>): TransitPortReplica {
   return sb.replica(TRANSIT_PORT_TABLES);
 }

@@ -10,6 +10,7 @@ export type { LivenessMode } from "./dump-deployment.ts";
 export { isDatabasePath } from "./files/candidates.ts";
 export type { DatabaseFileSet } from "./files/database-files.ts";
 export { readDatabaseFiles } from "./files/database-files.ts";
+export { waitForConditions } from "./followed-rows.ts";
 export { LiveDeployment } from "./live-deployment.ts";
 export type { Need } from "./need.ts";
 export { EVERYTHING, needInterconnection } from "./need.ts";

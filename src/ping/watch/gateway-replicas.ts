@@ -5,7 +5,7 @@ import { DEFAULT_TIMEOUT_MS } from "#core/connection/timeouts";
 import { ProblemError } from "#core/util/problem";
 import { getUnavailableReason } from "#deployment/reader/index";
 import type { HypervisorSessions } from "../hypervisor-sessions.ts";
-import { countHypervisorSessions } from "../hypervisor-sessions.ts";
+import { Hypervisors } from "../hypervisor-sessions.ts";
 import type { LocalGateway } from "../local-gateway.ts";
 import {
   createSbUnreadableError,
@@ -47,6 +47,7 @@ export class GatewayReplicas {
   readonly #pool: ConnectionPool;
   readonly #clients;
   readonly #replicas;
+  readonly #hypervisors: Hypervisors;
   #sbRemotes: string;
   #view: GatewayView | null = null;
 
@@ -55,7 +56,6 @@ export class GatewayReplicas {
     const settings = { retry: true, probeInterval: INACTIVITY_PROBE_INTERVAL_MS };
     this.#sbRemotes = sb.remotes;
     const sbEndpoint = { ...sb, tls: { ...sb.tls, ...options.sbTls } };
-    this.recordStore = new RecordStore(this.#pool, sbEndpoint, name, INACTIVITY_PROBE_INTERVAL_MS);
     this.#clients = {
       sb: this.#pool.open("sb", sbEndpoint, settings),
       icSb: this.#pool.open("icSb", options.icSb, settings),
@@ -66,10 +66,12 @@ export class GatewayReplicas {
       icSb: replicateZones(this.#clients.icSb),
       vswitch: replicateVswitch(this.#clients.vswitch),
     };
+    this.#hypervisors = new Hypervisors(this.#clients.sb, this.#replicas.sb);
+    this.recordStore = new RecordStore(this.#clients.sb, name);
     const invalidate = () => {
       this.#view = null;
     };
-    for (const replica of Object.values(this.#replicas)) {
+    for (const replica of [...Object.values(this.#replicas), this.#hypervisors.gatewayPorts]) {
       replica.subscribe(invalidate);
       replica.onStateChange(invalidate);
     }
@@ -110,7 +112,7 @@ export class GatewayReplicas {
       gateway,
       directory,
       targets: findPingTargets(sb, gateway, directory),
-      hypervisorSessions: countHypervisorSessions(sb, gateway),
+      hypervisorSessions: this.#hypervisors.countSessions(gateway.tunnels),
     };
     return this.#view;
   }
@@ -123,7 +125,6 @@ export class GatewayReplicas {
   #setSbRemotes(remotes: string): void {
     try {
       this.#clients.sb.setRemotes(remotes);
-      this.recordStore.setRemotes(remotes);
       this.#sbRemotes = remotes;
     } catch (error) {
       throw error instanceof Error ? createSbUnreadableError(error.message) : error;

@@ -1,11 +1,8 @@
 // Stores the tunnel record in this gateway's Chassis_Private row, which SB's RBAC lets the chassis update.
 
 import type { OvsdbClient } from "ovsdb-client-ts";
-import type { ConnectionPool } from "#core/connection/connection-pool";
-import type { DatabaseEndpoint } from "#core/connection/endpoints";
 import { TUNNEL_RECORD_KEY } from "#core/model/gateways/tunnel-record";
 import type { Schemas } from "#core/model/index";
-import { SCHEMAS } from "#core/model/index";
 import { ProblemError } from "#core/util/problem";
 import { getUnavailableReason } from "#deployment/reader/index";
 
@@ -18,14 +15,8 @@ export class RecordStore {
   readonly #replica;
   #chassis: string;
 
-  /** Opens a connection, which reconnects until the pool is closed. */
-  constructor(pool: ConnectionPool, sb: DatabaseEndpoint, chassis: string, probeInterval: number) {
-    const client = pool.createClient(pool.getServers("sb", sb), SCHEMAS.sb, {
-      retry: true,
-      probeInterval,
-    });
-    // The cast is safe because the client was created from this schema.
-    this.#client = client as unknown as OvsdbClient<Schemas["sb"]>;
+  constructor(client: OvsdbClient<Schemas["sb"]>, chassis: string) {
+    this.#client = client;
     this.#replica = this.#client.replica({ Chassis_Private: { where: [["name", "==", chassis]] } });
     this.#chassis = chassis;
   }
@@ -37,11 +28,6 @@ export class RecordStore {
 
   get #row() {
     return [...this.#replica.table("Chassis_Private")].find(({ name }) => name === this.#chassis);
-  }
-
-  /** Follows a change of `ovn-remote`. */
-  setRemotes(remotes: string): void {
-    this.#client.setRemotes(remotes);
   }
 
   /** Follows a change of `system-id`. */

@@ -322,7 +322,7 @@ describe.each(RELEASES)("gateway ping on OVN %s", (release) => {
   });
 
   scenario(
-    "exits 0 if BFD to a standby is down, and 2 if BFD to the only hypervisor is down",
+    "exits 0 if BFD to another gateway is down, and 2 if BFD to the only hypervisor is down",
     "23.03.1",
     async () => {
       await sandbox.run("ovn-sbctl", ["chassis-add", "gw9", "geneve", "192.168.100.9"], "az1");
@@ -347,6 +347,28 @@ describe.each(RELEASES)("gateway ping on OVN %s", (release) => {
       const { stdout, status } = await runPing();
       expect(stdout).toContain("BFD sessions that are down: gw9 (192.168.100.9).");
       expect(status).toBe(0);
+      // A router port puts that chassis in ref_chassis, but does not make it a hypervisor.
+      await changeNb(
+        "az1",
+        [
+          "lr-add lr8",
+          "set Logical_Router lr8 options:chassis=gw9",
+          "lrp-add lr8 lrp8 aa:aa:aa:aa:09:02 10.0.9.2/24",
+          "lsp-add ls9 lsp8",
+          "set Logical_Switch_Port lsp8 type=router options:router-port=lrp8",
+        ],
+        ["lr-del lr8"],
+      );
+      await sandbox.run("ovn-sbctl", ["lsp-bind", "lsp8", "gw9"], "az1");
+      const findReferences = () =>
+        sandbox.run(
+          "ovn-sbctl",
+          ["--bare", "--columns=ref_chassis", "list", "HA_Chassis_Group", "lrp9"],
+          "az1",
+        );
+      const gw9 = (await sandbox.run("ovn-sbctl", ["get", "Chassis", "gw9", "_uuid"], "az1")).trim();
+      await waitUntil(async () => (await findReferences()).includes(gw9), "ref_chassis lists gw9");
+      expect(await runPingJson()).toMatchObject({ status: 0, hypervisorSessions: { sessions: 0, up: 0 } });
       // A VM behind the router makes that chassis the gateway's only hypervisor.
       await changeNb("az1", ["lsp-add ls9 vm9"], ["lsp-del vm9"]);
       await sandbox.run(

@@ -37,7 +37,7 @@ async function readRecord(chassis = CHASSIS) {
 function startRecorder(chassis = CHASSIS) {
   const pool = new ConnectionPool({ timeout: WAIT_TIMEOUT_MS });
   onTestFinished(() => pool.close());
-  const store = new RecordStore(pool, endpoint, chassis, 0);
+  const store = new RecordStore(pool.open("sb", endpoint, { retry: true }), chassis);
   const recorder = new TunnelRecorder(store);
   /** Reports the results at a simulated time, and returns the record in SB. */
   const report = async (seconds: number, results: WatchResults | null) => {
