@@ -327,7 +327,7 @@ export async function renameZone(
       warnings.push({
         zone: name,
         text: "the zone's cron job will fail if it selects the zone by its old name",
-        hints: [`change --zone to ${next} in the job`],
+        hints: [`change ${name} to ${next} in the job's command`],
       });
     // A restricted controller cannot rename its zone in IC-SB, and OVN's controller does not update owners.
     // A run from cron cannot rename the zone either, because only a running controller has seen the old name.

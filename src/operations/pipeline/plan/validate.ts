@@ -130,7 +130,7 @@ export function listSuspendedZones({ loadedZones }: DeploymentState): Problem[] 
     const orphans = findOrphans(view);
     if (orphans === null) return [];
     const text = `synchronization is suspended while IC-NB lacks the zone's ${formatOrphans(orphans)}`;
-    return { zone, text, hints: [{ argv: suggestArgv("doctor", "--check", "IC0211") }] };
+    return { zone, text, hints: [{ argv: suggestArgv("doctor") }] };
   });
 }
 

@@ -138,7 +138,7 @@ test("a zone that runs from cron is renamed completely, and its next run adverti
   await runCronJob("az2");
   const renamed = await runOvnIc(sandbox, "az", "rename", "az2", "rome", "--yes");
   expect(renamed.status).toBe(0);
-  expect(renamed.stdout + renamed.stderr).toContain("--zone");
+  expect(renamed.stdout + renamed.stderr).toContain("cron job");
   await sandbox.run("ovn-nbctl", ["lr-route-add", "lr1", "172.16.0.0/16", "10.0.2.9"], "az2");
   expect(await runCronJob("rome")).toMatchObject({ status: 0 });
   expect(await listAdvertisedRoutes(sandbox, "rome")).toHaveLength(2);

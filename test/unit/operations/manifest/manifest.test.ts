@@ -208,7 +208,8 @@ function reorderRows(fixture: FixtureRows): FixtureRows {
   );
 }
 
-const OWNERSHIP_PREFIX = "ovn-ic-apply";
+/** The keys that are not configuration: the ownership of a row, and the tunnel key of a port. */
+const GENERATED_KEY = /^(ovn-ic-apply|requested-tnl-key$)/;
 
 /** Serializes all rows, with references as names instead of UUIDs. */
 function normalizeRows(database: DatabaseName, rowsOf: (table: string) => Iterable<AnyRow>): string[] {
@@ -218,7 +219,7 @@ function normalizeRows(database: DatabaseName, rowsOf: (table: string) => Iterab
     all.map(([, row]) => [row._uuid, `<${String(row["name"] ?? row["chassis_name"])}>`]),
   );
   const cell = (value: Datum): unknown => {
-    if (value instanceof Map) return [...value].filter(([key]) => !key.startsWith(OWNERSHIP_PREFIX)).sort();
+    if (value instanceof Map) return [...value].filter(([key]) => !GENERATED_KEY.test(key)).sort();
     if (Array.isArray(value)) return value.map((element) => cell(element)).sort();
     return typeof value === "string" && isUuid(value) ? (called.get(value) ?? "a uuid") : value;
   };
