@@ -85,12 +85,8 @@ function observeTunnel(near: ActiveGateway, far: ActiveGateway, transits: readon
       .filter(({ gateway, state }) => gateway === name && state !== "unknown")
       .map((entry) => ({ ...entry, reporter }));
   const entries = [...listEntries(near, far), ...listEntries(far, near)];
-  // A gateway that has died leaves its last record behind, so the later change wins.
-  const [latest] = entries.toSorted(
-    (left, right) =>
-      right.since - left.since || Number(right.state === "down") - Number(left.state === "down"),
-  );
-  const state = latest?.state ?? "unknown";
+  // An `up` can be left over from a gateway that has died. The times come from two clocks, and cannot be compared.
+  const state = entries.some((entry) => entry.state === "down") ? "down" : (entries[0]?.state ?? "unknown");
   const reports = entries.filter((entry) => entry.state === state);
   return { gateways: [near.name, far.name], ends: [near, far], transits, state, reports };
 }

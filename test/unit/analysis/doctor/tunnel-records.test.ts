@@ -36,6 +36,7 @@ test.each([
   ["the second end", [record("gw2", [down("gw1")])]],
   ["both ends", [CUT, record("gw2", [down("gw1")])]],
   ["one end, after the other saw it up", [CUT, record("gw2", [up("gw1")])]],
+  ["one end, before the other saw it up", [CUT, record("gw2", [up("gw1", NOW)])]],
 ])("a tunnel that is down at %s is one finding in one zone, and breaks its paths", (_, mutations) => {
   const deployment = build(mutations);
   expect(listCauses(deployment)).toEqual(["IC0112:gw1/gw2 az1"]);
@@ -57,7 +58,6 @@ test.each([
     [addChassis("gw3", "registered"), record("gw3", [down("gw2")])],
     "unknown",
   ],
-  ["the other end contradicts later", [CUT, record("gw2", [up("gw1", NOW)])], "up"],
 ])("a record that %s gives no finding", (_, mutations, state) => {
   expect(computeStatus(build(mutations))).toMatchObject({
     state: "healthy",
