@@ -54,6 +54,22 @@ tests:
               description: For help, run ovn-icctl doctor --explain IC0412
               help_url: src/analysis/doctor/checks/ports/port-disabled.md
               runbook_url: docs/runbook.md#ovnicfailed
+  - name: a tunnel with two suspects pages once, and names both zones
+    interval: 10s
+    input_series:
+      - *m1
+      - *ping
+      - { series: 'ovn_ic_fault{kind="zone", az="az1,az2", code="IC0112", check="tunnel-down", check_group="gateways", state="failed", instance="m1"}', values: "1x60" }
+    alert_rule_test:
+      - eval_time: 20s
+        alertname: OvnIcFailed
+        exp_alerts:
+          - exp_labels: { severity: critical, kind: zone, az: "az1,az2", code: IC0112, check: tunnel-down, check_group: gateways }
+            exp_annotations:
+              summary: "the connection between zones az1,az2 has failed: tunnel-down"
+              description: For help, run ovn-icctl doctor --explain IC0112
+              help_url: src/analysis/doctor/checks/gateways/tunnel-down.md
+              runbook_url: docs/runbook.md#ovnicfailed
   - name: a degraded tenant warns, and does not page
     interval: 10s
     input_series:

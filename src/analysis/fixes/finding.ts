@@ -47,6 +47,8 @@ export type KeyPart = string | RowRef | readonly RowRef[];
 
 /** A finding as a check reports it, without its code. The hints are for write commands; `doctor` has help pages. */
 export interface Finding extends Omit<Problem, "code"> {
+  /** See `DoctorFinding.suspectZones`. */
+  readonly suspectZones?: readonly string[];
   /** Overrides the subject of the check. */
   readonly subject?: FindingSubject;
   /** Why this warning degrades the state, if the check's other warnings do not. */

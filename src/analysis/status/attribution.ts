@@ -32,8 +32,8 @@ import type { PathGroup } from "../paths/paths.ts";
 import { countByVerdict } from "../paths/summary.ts";
 import { analyzeReachability, countAssertions, evaluateAssertions } from "../reachability/index.ts";
 
-/** A finding, with the routing domains that its rows belong to. */
-export interface AttributedFinding {
+/** A finding, with the routing domains that its rows belong to, and the zone that can repair it. */
+export interface AttributedFinding extends Pick<DoctorFinding, "zone" | "suspectZones"> {
   readonly finding: DoctorFinding;
   readonly domains: readonly RoutingDomain[];
   /** The transit switches and routers that the finding counts against. */
@@ -42,8 +42,6 @@ export interface AttributedFinding {
   readonly tenants: readonly TagTenant[];
   /** False if the finding counts against `zone`. */
   readonly isTenantFault: boolean;
-  /** The zone that can repair the finding; null for the IC databases. */
-  readonly zone: string | null;
 }
 
 /**
@@ -65,13 +63,15 @@ export function attributeFindings(
     const isOwnShared = isSharedFault(deployment, finding);
     const isCauseShared = outage !== undefined || (root !== finding && isSharedFault(deployment, root));
     const transits = listFindingTransits(deployment, finding);
+    const { zone, suspectZones } = isCauseShared && !isOwnShared ? root : finding;
     return {
       finding,
       domains: listFindingDomains(deployment, finding),
       transits,
       tenants: transits.flatMap((transit) => listFindingTenants(deployment, finding, transit)),
       isTenantFault: hasSeveralTenants && !isOwnShared && !isCauseShared,
-      zone: isCauseShared && !isOwnShared ? root.zone : finding.zone,
+      zone,
+      ...(suspectZones && { suspectZones }),
     };
   });
 }

@@ -85,6 +85,8 @@ export interface Health {
   readonly occurrences?: Occurrences;
   /** The next step if a peer must act. */
   readonly contact?: PeerContact;
+  /** See `DoctorFinding.suspectZones`. */
+  readonly suspectZones?: readonly string[];
   /** See `DoctorFinding.since`. */
   readonly since?: string | null;
 }
@@ -256,8 +258,8 @@ export function deriveStatus(
   const breaking = groupByKeys(attributed, ({ finding, isTenantFault }) =>
     isTenantFault ? [] : (finding.paths?.zones ?? []),
   );
-  const byZone = groupByKeys(attributed, ({ zone, isTenantFault }) =>
-    isTenantFault ? [] : [zone !== null && deployment.zones.has(zone) ? zone : null],
+  const byZone = groupByKeys(attributed, ({ zone, suspectZones, isTenantFault }) =>
+    isTenantFault ? [] : (suspectZones ?? [zone !== null && deployment.zones.has(zone) ? zone : null]),
   );
   const getFindings = (zone: string | null) => (byZone.get(zone) ?? []).map(({ finding }) => finding);
   const unavailable = listUnavailableDatabases(deployment);
@@ -377,15 +379,16 @@ export interface FaultOwner {
   /** The identity of the finding. */
   readonly id: string;
   readonly kind: "tenant" | "zone" | "ic";
-  /** Empty for the IC databases. */
+  /** Empty for the IC databases. Several suspect zones are separated by commas, so that they share one alert. */
   readonly name: string;
 }
 
 /** @internal Returns the owner of a finding. A tenant with several transit switches is named by the first one. */
 export function getFaultOwner(
   { zones }: DeploymentState,
-  { finding: { id }, isTenantFault, zone, tenants, transits, domains }: AttributedFinding,
+  { finding: { id }, isTenantFault, zone, suspectZones, tenants, transits, domains }: AttributedFinding,
 ): FaultOwner {
+  if (!isTenantFault && suspectZones) return { id, kind: "zone", name: suspectZones.join() };
   if (!isTenantFault)
     return zone !== null && zones.has(zone) ? { id, kind: "zone", name: zone } : { id, kind: "ic", name: "" };
   const [name = ""] = [
@@ -603,7 +606,9 @@ export function getShownState({
 
 function markIfAffected(status: ZoneStatus, faults: readonly AttributedFinding[]): ZoneStatus {
   if (status.state !== "healthy" || faults.length === 0) return status;
-  const owners = new Set(faults.map(({ zone }) => zone ?? "the IC databases"));
+  const owners = new Set(
+    faults.flatMap(({ zone, suspectZones }) => suspectZones ?? zone ?? "the IC databases"),
+  );
   const names = [...owners].sort(compareNatural).join(", ");
   return { ...status, isAffected: true, text: `paths are broken by a fault in ${names}` };
 }
@@ -613,7 +618,7 @@ function assessCauses(deployment: DeploymentState, findings: readonly DoctorFind
 }
 
 function toHealth(finding: DoctorFinding): Health {
-  const { degrades: reason, text, code, fix, occurrences, contact, since } = finding;
+  const { degrades: reason, text, code, fix, occurrences, contact, suspectZones, since } = finding;
   return {
     state: getFindingState(finding),
     ...(reason && { reason }),
@@ -623,6 +628,7 @@ function toHealth(finding: DoctorFinding): Health {
     fix: finding.severity === "warning" ? listFixesWithTrace(finding) : fix,
     ...(occurrences && { occurrences }),
     ...(contact && { contact }),
+    ...(suspectZones && { suspectZones }),
     ...(since !== undefined && { since }),
   };
 }

@@ -198,6 +198,11 @@ function describeZones({ zones }: DeploymentStatus, isSelected: boolean): Clause
     const [first] = own;
     if (topic === "paths" || first === undefined) return [];
     const phrases = (isSelected ? SELECTION_PHRASES : PHRASES)[topic];
+    const { suspectZones: suspects } = first;
+    if (suspects && own.every(({ suspectZones }) => suspectZones?.join() === suspects.join())) {
+      const ends = suspects.length === 2 ? suspects.join(" and ") : formatNameList(suspects);
+      return createSentence(topic, `the connection between ${ends} ${selectPhrase(phrases, [first])}`);
+    }
     if (own.length === zones.length && own.length > 1)
       return createSentence(topic, describeAllZones(phrases, own));
     const phrase = selectPhrase(phrases, own);

@@ -2,6 +2,7 @@ import { groupByKeys } from "#core/util/group-by";
 import { describeUnreachable } from "#deployment/state/database-dump";
 import type { DoctorFinding } from "../doctor/index.ts";
 import { getAssertionKind, getCheck, getFindingState } from "../doctor/index.ts";
+import { listFindingZones } from "../doctor/model/doctor-finding.ts";
 import { describeCause } from "../paths/descriptions.ts";
 import type { PathGroup } from "../paths/paths.ts";
 import { isBroken } from "../paths/paths.ts";
@@ -23,10 +24,10 @@ export function listCauses(
   paths: readonly PathGroup[],
 ): TopologyCause[] {
   const faults = findings.flatMap((finding, index): TopologyCause[] => {
-    const { zone, text, paths } = finding;
+    const { text, paths } = finding;
     const state = getFindingState(finding);
     if (state === "healthy" || isViolation(finding)) return [];
-    const zones = zone === null ? [] : [zone];
+    const zones = listFindingZones(finding);
     return [{ state, text, zones, affectedZones: paths?.zones ?? [], finding: index }];
   });
   const unchecked = [...status.zones, ...listTenantFaults(status)].filter(

@@ -2,15 +2,16 @@
 
 import { groupByKeys } from "#core/util/group-by";
 import type { DoctorFinding } from "../doctor/index.ts";
+import { listFindingZones } from "../doctor/model/doctor-finding.ts";
 
 export class FindingIndex {
   readonly findings: readonly DoctorFinding[];
   readonly #byRow: ReadonlyMap<string, number[]>;
-  readonly #byZone: ReadonlyMap<string | null | undefined, number[]>;
+  readonly #byZone: ReadonlyMap<string, number[]>;
 
   constructor(findings: readonly DoctorFinding[]) {
     this.findings = findings;
-    this.#byZone = groupByKeys(findings.keys(), (i) => [findings[i]?.zone]);
+    this.#byZone = groupByKeys(findings.keys(), (i) => listFindingZones(findings[i] ?? { zone: null }));
     this.#byRow = groupByKeys(findings.keys(), (i) => findings[i]?.rows.map(({ uuid }) => uuid) ?? []);
   }
 

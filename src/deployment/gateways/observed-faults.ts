@@ -3,7 +3,6 @@
  * all use `listObservedFaults`, so a state from `omitObservedFaults` hides the records from all of them.
  */
 
-import type { FaultId } from "#core/model/diagnostics/faults";
 import { createFaultId, getFaultId } from "#core/model/diagnostics/faults";
 import {
   omitBypassed,
@@ -19,11 +18,17 @@ import { selectDistinct } from "#core/util/group-by";
 import { formatNameList } from "#core/util/summarize-names";
 import { listLateHypervisors } from "../domains/late-hypervisors.ts";
 import { listZoneTransitPorts } from "../ports/resolved-ports.ts";
+import { isDatabaseDump } from "../state/database-dump.ts";
 import type { DeploymentState } from "../state/deployment-state.ts";
-import { isLoaded, isPeer } from "../state/deployment-state.ts";
+import { isLoaded } from "../state/deployment-state.ts";
 import { findDownGateway } from "./bypassed-gateways.ts";
 import type { ActiveGateway, ObservedTunnel } from "./tunnel-observations.ts";
-import { findCurrentRecords, listActiveGateways, listObservedTunnels } from "./tunnel-observations.ts";
+import {
+  findCurrentRecords,
+  findLastRecord,
+  listActiveGateways,
+  listObservedTunnels,
+} from "./tunnel-observations.ts";
 import { resolveTunnelBetween } from "./tunnels.ts";
 
 /** Lists the faults that the current records show, including the muted ones. */
@@ -36,10 +41,19 @@ export const listObservedFaults = memoizeByIdentity((state: DeploymentState): re
   const down = tunnels.filter((tunnel) => tunnel.state === "down" && !isShownByRows(deployment, tunnel));
   const small = up.filter(({ reports }) => reports.some(({ dropsLargePackets }) => dropsLargePackets));
   const intact = up.filter((tunnel) => !small.includes(tunnel));
-  const outages = groupByCause(down, up).map((group) => toFault(deployment, "tunnel-down", group));
+  const outages = groupByCause(down, up, [
+    (end) => hasFailed(deployment, end) || hasLostHypervisors(deployment, end),
+    createSeveralZonesTest(down, up),
+    ({ zone }) => zone.kind === "unread" && !isDatabaseDump(zone.dumps.sb),
+    isLastRecordedUp,
+    // This comes last, because a dead far end can produce such a cause.
+    (end, { reports }) => reports.some(({ reporter, cause }) => reporter === end && cause !== "no-reply"),
+  ]).map((group) => toFault(deployment, "tunnel-down", group));
+  // The other evidence shows that a gateway has stopped, which does not explain the loss of only large packets.
+  const sizeLimits = groupByCause(small, intact, [createSeveralZonesTest(small, intact)]);
   return [
     ...outages,
-    ...groupByCause(small, intact).map((group) => toFault(deployment, "large-packets-lost", group)),
+    ...sizeLimits.map((group) => toFault(deployment, "large-packets-lost", group)),
     ...listActiveGateways(deployment)
       .filter((gateway) => hasLostHypervisors(deployment, gateway))
       .map((gateway) => toBfdFault(deployment, gateway, outages)),
@@ -80,35 +94,64 @@ function isShownByRows(
   return isUnusable(near, far) || isUnusable(far, near);
 }
 
-/** The tunnels that have one cause, and the gateways at which it can be. */
-interface TunnelGroup {
-  readonly suspects: readonly [ActiveGateway, ...ActiveGateway[]];
-  readonly tunnels: readonly ObservedTunnel[];
+/** Checks whether there is evidence against one end of a failed tunnel. */
+type EvidenceTest = (end: ActiveGateway, tunnel: ObservedTunnel) => boolean;
+
+/** Returns a test for a gateway whose tunnels to several zones have failed, and that has no working tunnel. */
+function createSeveralZonesTest(
+  failed: readonly ObservedTunnel[],
+  working: readonly ObservedTunnel[],
+): EvidenceTest {
+  const reached = new Set(working.flatMap(({ ends }) => ends));
+  const byEnd = groupByKeys(failed, ({ ends }) => ends);
+  return (end) =>
+    !reached.has(end) && new Set(byEnd.get(end)?.map((tunnel) => getOtherEnd(end, tunnel).zone)).size > 1;
+}
+
+/** A gateway that has died leaves its last record behind, whereas a running one records the failure too. */
+function isLastRecordedUp(end: ActiveGateway, tunnel: ObservedTunnel): boolean {
+  const { name } = getOtherEnd(end, tunnel);
+  return findLastRecord(end)?.tunnels.find(({ gateway }) => gateway === name)?.state === "up";
+}
+
+function getOtherEnd(end: ActiveGateway, { ends: [near, far] }: ObservedTunnel): ActiveGateway {
+  return end === near ? far : near;
+}
+
+/** A failed tunnel, with the first evidence that only one end has, and that end. */
+interface JudgedTunnel extends ObservedTunnel {
+  readonly evidence: EvidenceTest | undefined;
+  readonly suspect: ActiveGateway | undefined;
 }
 
 /**
- * Blames a gateway if several of its tunnels have failed and none works. Any other tunnel is a cause of its own.
- * If that blames several gateways and no tunnel works at all, the records cannot locate the fault.
+ * Groups the tunnels by their suspect. Those without one are grouped by their pair of zones, or form one group if no
+ * tunnel works at all.
+ *
+ * @param tests the kinds of evidence, strongest first
  */
-function groupByCause(failed: readonly ObservedTunnel[], working: readonly ObservedTunnel[]): TunnelGroup[] {
-  const reached = new Set(working.flatMap(({ ends }) => ends));
-  const ofGateways = [...groupByKeys(failed, ({ ends }) => ends)]
-    .filter(([gateway, tunnels]) => tunnels.length > 1 && !reached.has(gateway))
-    .map(([gateway, tunnels]): TunnelGroup => ({ suspects: [gateway], tunnels }));
-  const [first, ...more] = new Set(failed.flatMap(({ ends }) => ends));
-  if (first !== undefined && ofGateways.length > 1 && working.length === 0)
-    return [{ suspects: [first, ...more], tunnels: failed }];
-  const explained = new Set(ofGateways.flatMap(({ tunnels }) => tunnels));
-  const others = failed.filter((tunnel) => !explained.has(tunnel));
-  return [...ofGateways, ...others.map((tunnel) => ({ suspects: tunnel.ends, tunnels: [tunnel] }))];
+function groupByCause(
+  failed: readonly ObservedTunnel[],
+  working: readonly ObservedTunnel[],
+  tests: readonly EvidenceTest[],
+): JudgedTunnel[][] {
+  const judged = failed.map((tunnel): JudgedTunnel => {
+    const evidence = tests.find((test) => test(tunnel.ends[0], tunnel) !== test(tunnel.ends[1], tunnel));
+    return { ...tunnel, evidence, suspect: tunnel.ends.find((end) => evidence?.(end, tunnel)) };
+  });
+  const getZonesKey = ({ ends }: ObservedTunnel) =>
+    working.length === 0 ? "" : JSON.stringify(ends.map(({ zone }) => zone.name).sort());
+  return [...groupByKeys(judged, (tunnel) => [tunnel.suspect ?? getZonesKey(tunnel)]).values()];
 }
 
 function toFault(
   deployment: DeploymentState,
   kind: "tunnel-down" | "large-packets-lost",
-  { suspects, tunnels }: TunnelGroup,
+  tunnels: readonly JudgedTunnel[],
 ): ObservedFault {
-  const gateways = suspects.map(({ name }) => name);
+  const suspect = tunnels[0]?.suspect;
+  const ends = listActiveGateways(deployment).filter((end) => tunnels.some(({ ends }) => ends.includes(end)));
+  const suspects = suspect ? [suspect] : ends;
   const reasons = selectDistinct(
     tunnels
       .flatMap(({ reports }) => reports)
@@ -119,32 +162,32 @@ function toFault(
   );
   const isDown = kind === "tunnel-down";
   const failed = isDown ? suspects.filter((gateway) => hasFailed(deployment, gateway)) : [];
-  const moves = suspects.length > 2 ? [] : suspects.flatMap((gateway) => listMoves(deployment, gateway));
-  // The strongest evidence selects the zone. Without any, the choice must not depend on the end that reports.
-  const { zone } =
-    failed[0] ??
-    suspects.find(({ name }) =>
-      reasons.some(({ gateway, cause }) => gateway === name && cause !== "no-reply"),
-    ) ??
-    suspects.find((gateway) => hasLostHypervisors(deployment, gateway)) ??
-    suspects.find(({ name }) => moves.some(({ verb, from }) => verb === "undrain" && from === name)) ??
-    suspects.find((gateway) => !isPeer(gateway.zone)) ??
-    suspects[0];
-  const others = tunnels.flatMap((tunnel) => tunnel.gateways.filter((name) => !gateways.includes(name)));
-  const subject =
-    suspects.length === 1
-      ? `from gateway ${suspects[0].name} to ${formatNameList(others)}`
-      : `between gateways ${suspects.length === 2 ? gateways.join(" and ") : formatNameList(gateways)}`;
-  const text =
+  const others = ends.filter((end) => end !== suspect).map(({ name }) => name);
+  const subject = suspect
+    ? `from gateway ${suspect.name} to ${formatNameList(others)}`
+    : `between gateways ${others.length === 2 ? others.join(" and ") : formatNameList(others)}`;
+  let text =
     tunnels.length > 1
       ? `the tunnels ${subject} ${isDown ? "are down" : "drop large packets"}`
       : `the tunnel ${subject} ${isDown ? "is down" : "drops large packets"}`;
-  const causedBy: FaultId[] = failed.map((gateway) =>
-    createFaultId("gateway-not-working", gateway.zone.name, gateway.name),
-  );
-  const id = getFaultId({ cause: "tunnel-down", zone: zone.name, text });
-  const pairs = tunnels.map((tunnel) => tunnel.gateways);
-  return { kind, id, zone: zone.name, gateways, tunnels: pairs, text, reasons, moves, causedBy };
+  if (!suspect) text += ` (zones ${formatNameList([...new Set(ends.map(({ zone }) => zone.name))].sort())})`;
+  else if (tunnels.every(({ evidence }) => evidence === isLastRecordedUp))
+    text += `; ${suspect.name} has recorded no failure, so that gateway or one of the two watchers may have stopped`;
+  const causedBy = failed.map(({ zone, name }) => createFaultId("gateway-not-working", zone.name, name));
+  const zone = suspect?.zone.name ?? null;
+  return {
+    kind,
+    id: getFaultId({ cause: "tunnel-down", zone, text }),
+    zone,
+    suspects: suspects.map((end) => ({ zone: end.zone.name, gateway: end.name })),
+    // The mute of a single tunnel must outlast a change of the evidence.
+    gateways: (tunnels.length === 1 ? ends : suspects).map(({ name }) => name),
+    tunnels: tunnels.map(({ gateways }) => gateways),
+    text,
+    reasons,
+    moves: suspect ? listMoves(deployment, suspect) : [],
+    causedBy,
+  };
 }
 
 function toBfdFault(
@@ -155,11 +198,12 @@ function toBfdFault(
   const { name, zone, record } = gateway;
   const sessions = formatCountedNoun(record?.bfd.sessions ?? 0, "BFD session");
   const text = `gateway ${name} reaches no hypervisor (${sessions} down)`;
-  const own = outages.filter((outage) => outage.zone === zone.name && outage.gateways.includes(name));
+  const own = outages.filter(({ suspects }) => suspects.some((suspect) => suspect.gateway === name));
   return {
     kind: "hypervisors-unreachable",
     id: getFaultId({ cause: "tunnel-down", zone: zone.name, text }),
     zone: zone.name,
+    suspects: [{ zone: zone.name, gateway: name }],
     gateways: [name],
     tunnels: [],
     text,

@@ -8,7 +8,7 @@ import { getOrCreate } from "#core/util/maps";
 import { listZoneTransitPorts } from "../ports/resolved-ports.ts";
 import { isDatabaseDump } from "../state/database-dump.ts";
 import type { DeploymentState, ZoneState } from "../state/deployment-state.ts";
-import { isPeer } from "../state/deployment-state.ts";
+import { findView, isPeer } from "../state/deployment-state.ts";
 
 /** A watcher renews its record every five minutes, so one write can fail. */
 const MAX_RECORD_AGE_MS = 11 * 60_000;
@@ -19,6 +19,7 @@ export interface ActiveGateway {
   readonly name: string;
   readonly zone: ZoneState;
   readonly transits: Set<string>;
+  /** Undefined unless the record is current. */
   readonly record: TunnelRecord | undefined;
 }
 
@@ -31,6 +32,12 @@ export interface ObservedTunnel {
   readonly state: RecordedTunnel["state"];
   /** The entries that agree with `state`, and the gateways that have recorded them. */
   readonly reports: readonly (RecordedTunnel & { readonly reporter: ActiveGateway })[];
+}
+
+/** Returns a gateway's record of any age. */
+export function findLastRecord({ zone, name }: ActiveGateway): TunnelRecord | null {
+  const row = [...(findView(zone)?.sb.Chassis_Private ?? [])].find((own) => own.name === name);
+  return parseTunnelRecord(row?.external_ids.get(TUNNEL_RECORD_KEY) ?? "");
 }
 
 /** Returns the current records by gateway. Their age counts to the time at which SB was read. */

@@ -46,7 +46,8 @@ groups:
           severity: critical
         annotations:
           summary: >-
-            {{ with or $labels.az $labels.tenant }}{{ $labels.kind }} {{ . }} has failed
+            {{ with or $labels.az $labels.tenant }}
+            {{- if match "," $labels.az }}the connection between zones{{ else }}{{ $labels.kind }}{{ end }} {{ . }} has failed
             {{- else }}{{ if eq $labels.kind "ic" }}the IC databases{{ else }}{{ $value }} {{ $labels.kind }}s{{ end }} have failed
             {{- end }}: {{ $labels.check }}
           description: "For help, run ovn-icctl doctor --explain {{ $labels.code }}"
@@ -131,7 +132,8 @@ groups:
           severity: warning
         annotations:
           summary: >-
-            {{ with or $labels.az $labels.tenant }}{{ $labels.kind }} {{ . }} is degraded
+            {{ with or $labels.az $labels.tenant }}
+            {{- if match "," $labels.az }}the connection between zones{{ else }}{{ $labels.kind }}{{ end }} {{ . }} is degraded
             {{- else }}{{ if eq $labels.kind "ic" }}the IC databases{{ else }}{{ $value }} {{ $labels.kind }}s{{ end }} are degraded
             {{- end }}: {{ $labels.check }}
           description: "For help, run ovn-icctl doctor --explain {{ $labels.code }}"

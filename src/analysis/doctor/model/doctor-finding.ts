@@ -26,6 +26,8 @@ export interface DoctorFinding extends Problem {
   /** Decides which evidence an error needs. See "Severity" in docs/monitoring.md. */
   readonly subject: FindingSubject;
   readonly severity: Severity;
+  /** The zones, sorted, if the fault is in one of them or between them. It counts against each, and `zone` is null. */
+  readonly suspectZones?: readonly string[];
   /** Why a warning degrades its zone or tenant. Absent for all other findings. */
   readonly degrades?: Degradation;
   /** Rows involved, starting with the cause. */
@@ -100,6 +102,14 @@ export function toDoctorFinding(
   const isWaiting = awaits !== undefined && awaits !== "gateways" && zone !== null && pending?.length !== 0;
   const lag = isWaiting && { causedBy: [createLagId(zone, awaits)] };
   return { id, code, name, group, subject, severity, ...lag, ...finding };
+}
+
+/** @internal Lists the zones that a finding counts against. The list is empty for a finding about the IC databases. */
+export function listFindingZones({
+  zone,
+  suspectZones,
+}: Pick<DoctorFinding, "zone" | "suspectZones">): readonly string[] {
+  return suspectZones ?? (zone === null ? [] : [zone]);
 }
 
 /** Adds the names of Neutron routers to the text of a finding and to its example of a path. */

@@ -1,4 +1,5 @@
 import type { DoctorFinding } from "#analysis/doctor/index";
+import { listFindingZones } from "#analysis/doctor/model/doctor-finding";
 import { compareFindings } from "#analysis/doctor/run/run-checks";
 import type { AttributedFinding } from "#analysis/status/attribution";
 import { attributeFindings } from "#analysis/status/attribution";
@@ -70,7 +71,7 @@ export class FindingOnsets {
 
 /** Checks whether a report covers an earlier finding. A finding is also absent if its databases cannot be read. */
 function wasChecked({ deployment, health, isComplete }: MonitorReport, finding: DoctorFinding): boolean {
-  const zones = [finding.zone ?? [], finding.paths?.zones ?? []].flat();
+  const zones = [listFindingZones(finding), finding.paths?.zones ?? []].flat();
   // Only IC-SB lists the peers.
   const hasMissingZone = zones.some((zone) => !deployment.zones.has(zone));
   const isSkipped = health.skipped.some(

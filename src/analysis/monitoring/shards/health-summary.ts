@@ -5,6 +5,7 @@ import type { PathLoss } from "#analysis/doctor/baseline/comparison";
 import { createPathMatcher } from "#analysis/doctor/confirmation/finding-confirmer";
 import type { DoctorFinding, DoctorReport, FindingConfirmer, Mute } from "#analysis/doctor/index";
 import { applyMutes, getFindingState } from "#analysis/doctor/index";
+import { listFindingZones } from "#analysis/doctor/model/doctor-finding";
 import type { PathGroup } from "#analysis/paths/paths";
 import { isBroken } from "#analysis/paths/paths";
 import type { PathCounts } from "#analysis/paths/summary";
@@ -161,6 +162,7 @@ export function omitFaults(health: HealthSummary, ended: readonly FaultId[]): He
   const reason = "a component has recovered, and the analysis is being repeated";
   const gaps = health.findings
     .filter(hasEnded)
+    .flatMap((finding) => listFindingZones(finding).map((zone) => ({ zone, code: finding.code })))
     .filter(({ zone, code }) => health.zones.some((status) => zone === status.zone && code === status.code))
     .map(({ zone, code }) => ({ zone, reason, failed: false, checks: [code] }));
   return {

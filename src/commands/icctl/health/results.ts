@@ -46,7 +46,9 @@ function selectZones(
   if (names.length === 0) return { report, status: selectShownStatus(deployment, all) };
   const isShown = (zone: string | null) => zone === null || names.includes(zone);
   // A zone loses its traffic regardless of which end of a path is at fault.
-  const findings = report.findings.filter(({ zone, paths }) => isShown(zone) || paths?.zones.some(isShown));
+  const findings = report.findings.filter(({ zone, suspectZones, paths }) =>
+    [...(suspectZones ?? [zone]), ...(paths?.zones ?? [])].some(isShown),
+  );
   const { transits, detachedRouters } = deriveStatus(deployment, { ...report, findings });
   const ignored = names
     .filter((zone) => deployment.zones.get(zone)?.kind === "ignored")

@@ -10,9 +10,11 @@ export type GatewayPair = readonly [string, string];
 export interface ObservedFault {
   readonly kind: "tunnel-down" | "large-packets-lost" | "hypervisors-unreachable";
   readonly id: FaultId;
-  /** The zone that the fault counts against. */
-  readonly zone: string;
-  /** The gateway that has failed, or both ends of a tunnel. */
+  /** The zone of the only suspect; null if there are several suspects. */
+  readonly zone: string | null;
+  /** The gateway that the evidence points to, or else all ends of `tunnels`. */
+  readonly suspects: readonly { readonly zone: string; readonly gateway: string }[];
+  /** The names that identify the fault: both ends of a single tunnel, or else the suspects. */
   readonly gateways: readonly string[];
   readonly tunnels: readonly GatewayPair[];
   readonly text: string;
@@ -22,7 +24,7 @@ export interface ObservedFault {
     readonly gateway: string;
     readonly cause: TunnelCause;
   }[];
-  /** The operations that move ports away from one of `gateways`. `gateway` is their argument. */
+  /** The operations that move ports away from the only suspect. `gateway` is their argument. */
   readonly moves: readonly {
     readonly verb: "drain" | "undrain";
     readonly gateway: string;

@@ -84,7 +84,7 @@ export const SAMPLE_ROWS: readonly TrafficRow[] = [
   },
   {
     name: "underlay cut between the active gateways",
-    alert: "OvnIcFailed az=az1 check=tunnel-down",
+    alert: "OvnIcFailed az=az1,az2 check=tunnel-down",
     panels: {
       Tunnels: { down: 2, unknown: 0 },
       "Probe loss": expect.objectContaining({

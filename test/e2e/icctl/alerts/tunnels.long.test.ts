@@ -50,10 +50,14 @@ async function moveTraffic({ sandbox }: WatchedZones, verb: "drain" | "undrain")
 const ROWS: readonly TunnelRow[] = [
   {
     name: "a firewall on one tunnel",
-    alert: "OvnIcFailed az=az2 check=tunnel-down",
+    alert: "OvnIcFailed az=az2,az3 check=tunnel-down",
     broken: ["az2/az3"],
     state: "failed",
-    texts: ["the tunnel between gateways az2-gw1 and az3-gw1 is down", "firewall"],
+    texts: [
+      "The connection between az2 and az3 has failed",
+      "the tunnel between gateways az2-gw1 and az3-gw1 is down",
+      "firewall",
+    ],
     inject: (zones) => dropGeneve(zones, "iifname az2-gw1 oifname az3-gw1"),
   },
   {
@@ -107,31 +111,74 @@ const ROWS: readonly TunnelRow[] = [
   },
 ];
 
-describe("three zones with watchers", { concurrent: false, timeout: HOUR_MS }, () => {
+/** The deployment of the running suite. */
+let zones: WatchedZones;
+
+const readNumber = async (query: string) => Number((await zones.prometheus.query(query))[0]?.value[1] ?? 0);
+
+/** Waits until `status` and `status --from URL` report a state and print some texts. */
+async function waitForStatus(state: string, texts: readonly string[]): Promise<void> {
+  for (const source of [[], ["--from", zones.monitorUrl]]) {
+    const read = async (...args: string[]) =>
+      (await runOvnIc(zones.sandbox, "status", ...source, ...args)).stdout;
+    await waitForValue(async () => JSON.parse(await read("--json")).state, state);
+    // Long lines are wrapped.
+    const output = (await read()).replace(/\s+/g, " ");
+    for (const text of texts) expect(output).toContain(text);
+  }
+}
+
+async function waitUntilHealthy(): Promise<void> {
+  await waitForValue(zones.listBrokenPairs, []);
+  await waitForPanels(zones.prometheus, { Tunnels: { down: 0, unknown: 0 } });
+  const { size } = zones.sandbox.azs;
+  await waitForValue(() => readNumber("count(ovn_ic_tunnel_recorded)"), size * (size - 1));
+  await waitForRecovery(zones.prometheus, zones.sandbox);
+  await waitForStatus("healthy", [`${size === 2 ? "Both" : `All ${size}`} zones are healthy`]);
+}
+
+/** Starts a deployment for the current suite, and adds a test for each row. */
+function testRows(zoneCount: 2 | 3, rows: readonly TunnelRow[]): void {
   const cleanUps: (() => unknown)[] = [];
-  let zones: WatchedZones;
 
-  const readNumber = async (query: string) => Number((await zones.prometheus.query(query))[0]?.value[1] ?? 0);
+  beforeAll(async () => {
+    zones = await startWatchedZones((remove) => cleanUps.unshift(remove), zoneCount);
+  }, HOUR_MS);
 
-  /** Waits until `status` and `status --from URL` report a state and print some texts. */
-  async function waitForStatus(state: string, texts: readonly string[]): Promise<void> {
-    for (const source of [[], ["--from", zones.monitorUrl]]) {
-      const read = async (...args: string[]) =>
-        (await runOvnIc(zones.sandbox, "status", ...source, ...args)).stdout;
-      await waitForValue(async () => JSON.parse(await read("--json")).state, state);
-      // Long lines are wrapped.
-      const output = (await read()).replace(/\s+/g, " ");
-      for (const text of texts) expect(output).toContain(text);
-    }
-  }
+  beforeEach(waitUntilHealthy, HOUR_MS);
 
-  async function waitUntilHealthy(): Promise<void> {
-    await waitForValue(zones.listBrokenPairs, []);
-    await waitForPanels(zones.prometheus, { Tunnels: { down: 0, unknown: 0 } });
-    await waitForValue(() => readNumber("count(ovn_ic_tunnel_recorded)"), DIRECTIONS);
-    await waitForRecovery(zones.prometheus, zones.sandbox);
-    await waitForStatus("healthy", ["All 3 zones are healthy"]);
-  }
+  afterAll(async () => {
+    for (const remove of cleanUps) await remove();
+  });
+
+  for (const row of rows)
+    it(`${row.name}: status is ${row.state} until the repair, ${row.alert} fires, and no other page`, async () => {
+      const verify = async () => {
+        await waitForValue(zones.listBrokenPairs, row.broken);
+        await waitForStatus(row.state, row.texts);
+        // Two findings of one check would be two alerts with the same text.
+        expect(await readNumber('count(ALERTS{severity="critical"})')).toBe(row.state === "failed" ? 1 : 0);
+      };
+      await checkRow(zones.prometheus, zones, { ...row, verify });
+      await waitUntilHealthy();
+    });
+}
+
+describe("two zones with watchers", { concurrent: false, timeout: HOUR_MS }, () => {
+  testRows(2, [
+    {
+      name: "a dead only gateway",
+      alert: "OvnIcFailed az=az2 check=tunnel-down",
+      broken: ["az1/az2"],
+      state: "failed",
+      texts: ["az2 has failed", "the tunnel from gateway az2-gw1 to az1-gw1 is down"],
+      inject: (own) => powerOff(own, "az2-gw1"),
+    },
+  ]);
+});
+
+describe("three zones with watchers", { concurrent: false, timeout: HOUR_MS }, () => {
+  testRows(3, ROWS);
 
   /** Waits until packets pass and the watchers have probed for a while, and checks that `status` blames no tunnel. */
   async function observeTraffic(): Promise<void> {
@@ -159,28 +206,6 @@ describe("three zones with watchers", { concurrent: false, timeout: HOUR_MS }, (
     await waitForValue(async () => (await count()) > before + DIRECTIONS, true);
     return repair;
   }
-
-  beforeAll(async () => {
-    zones = await startWatchedZones((remove) => cleanUps.unshift(remove));
-  }, HOUR_MS);
-
-  beforeEach(waitUntilHealthy, HOUR_MS);
-
-  afterAll(async () => {
-    for (const remove of cleanUps) await remove();
-  });
-
-  for (const row of ROWS)
-    it(`${row.name}: status is ${row.state} until the repair, ${row.alert} fires, and no other page`, async () => {
-      const verify = async () => {
-        await waitForValue(zones.listBrokenPairs, row.broken);
-        await waitForStatus(row.state, row.texts);
-        // Two findings of one check would be two alerts with the same text.
-        expect(await readNumber('count(ALERTS{severity="critical"})')).toBe(row.state === "failed" ? 1 : 0);
-      };
-      await checkRow(zones.prometheus, zones, { ...row, verify });
-      await waitUntilHealthy();
-    });
 
   it.each<[string, () => Promise<Repair>]>([
     ["a loss of 3 s", losePackets],

@@ -45,17 +45,18 @@ export interface WatchedZones {
   listBrokenPairs(): Promise<string[]>;
 }
 
-/** Starts the deployment, which may still have to converge. */
-export async function startWatchedZones(cleanUp: CleanUp): Promise<WatchedZones> {
+/** Starts the deployment, which may still have to converge. With two zones, az3 is omitted. */
+export async function startWatchedZones(cleanUp: CleanUp, zoneCount: 2 | 3 = 3): Promise<WatchedZones> {
   await requireNetworking();
   const ovnRoot = ensureOvnRoot("sid");
-  const { sandbox, chassis, underlay } = await startDataplaneZones(PLACES, cleanUp, { ovnRoot });
+  const places = PLACES.filter(([, zone]) => zoneCount === 3 || zone !== "az3");
+  const { sandbox, chassis, underlay } = await startDataplaneZones(places, cleanUp, { ovnRoot });
   const getChassis = (name: string) => {
     const found = chassis.get(name);
     if (found === undefined) throw new Error(`no chassis ${name}`);
     return found;
   };
-  const vms = await addNetworks(sandbox, VM_HOSTS.map(getChassis), cleanUp);
+  const vms = await addNetworks(sandbox, VM_HOSTS.slice(0, zoneCount).map(getChassis), cleanUp);
   await startControllers(sandbox);
   await waitForFlows(sandbox, chassis.values());
 
@@ -76,7 +77,7 @@ export async function startWatchedZones(cleanUp: CleanUp): Promise<WatchedZones>
     watchers.set(gateway, watcher);
     prometheus.setTargets("ovn-ic-gateway-ping", [...watchers.values()]);
   };
-  await Promise.all(GATEWAYS.map(startWatcher));
+  await Promise.all(GATEWAYS.filter((name) => chassis.has(name)).map(startWatcher));
   return {
     sandbox,
     underlay,

@@ -1,5 +1,5 @@
 /**
- * A healthy two-zone deployment for the doctor tests to modify. Rows are identified by name, as in
+ * A healthy deployment, by default of two zones, for the doctor tests to modify. Rows are identified by name, as in
  * test/harness/memory.
  */
 
@@ -22,9 +22,10 @@ type Tables = Record<string, Row[]>;
 
 const TRANSIT_TUNNEL_KEY = 16711682;
 
-function buildZoneTables(n: number, other: number): { readonly nb: Tables; readonly sb: Tables } {
-  const [az, gw, remote, lr] = [`az${n}`, `gw${n}`, `gw${other}`, `lr${n}`];
-  const learned = `10.0.${other}.1/24`;
+function buildZoneTables(n: number, all: readonly number[]): { readonly nb: Tables; readonly sb: Tables } {
+  const [az, gw, lr] = [`az${n}`, `gw${n}`, `lr${n}`];
+  const others = all.filter((other) => other !== n);
+  const getLearned = (other: number) => `10.0.${other}.1/24`;
   const nb: Tables = {
     NB_Global: [
       {
@@ -36,7 +37,7 @@ function buildZoneTables(n: number, other: number): { readonly nb: Tables; reado
     Logical_Switch: [
       {
         name: "ts1",
-        ports: ["ts1-az1", "ts1-az2"],
+        ports: all.map((zone) => `ts1-az${zone}`),
         other_config: { "interconn-ts": "ts1", "requested-tnl-key": String(TRANSIT_TUNNEL_KEY) },
       },
     ],
@@ -47,28 +48,26 @@ function buildZoneTables(n: number, other: number): { readonly nb: Tables; reado
         addresses: ["router"],
         options: { "router-port": `${lr}-ts1`, "requested-tnl-key": String(n) },
       },
-      {
+      ...others.map((other) => ({
         name: `ts1-az${other}`,
         type: "remote",
         up: true,
         addresses: [zonePortAddress(other)],
         options: { "requested-tnl-key": String(other) },
-      },
+      })),
     ],
-    Logical_Router: [{ name: lr, ports: [`${lr}-ts1`, `${lr}-ls1`], static_routes: [learned] }],
+    Logical_Router: [{ name: lr, ports: [`${lr}-ts1`, `${lr}-ls1`], static_routes: others.map(getLearned) }],
     Logical_Router_Port: [
       { name: `${lr}-ts1`, mac: zoneMac(n), networks: [`169.254.100.${n}/24`] },
       { name: `${lr}-ls1`, mac: `aa:aa:aa:aa:0${n}:01`, networks: [`10.0.${n}.1/24`] },
     ],
-    Logical_Router_Static_Route: [
-      {
-        _uuid: learned,
-        ip_prefix: learned,
-        nexthop: `169.254.100.${other}`,
-        external_ids: { "ic-learned-route": labelToUuid("icSb", "Route", `az${other}`) },
-        options: { origin: "connected" },
-      },
-    ],
+    Logical_Router_Static_Route: others.map((other) => ({
+      _uuid: getLearned(other),
+      ip_prefix: getLearned(other),
+      nexthop: `169.254.100.${other}`,
+      external_ids: { "ic-learned-route": labelToUuid("icSb", "Route", `az${other}`) },
+      options: { origin: "connected" },
+    })),
   };
   const datapathOf = (table: string, name: string, key: number): Row => ({
     _uuid: name,
@@ -76,14 +75,19 @@ function buildZoneTables(n: number, other: number): { readonly nb: Tables; reado
     nb_uuid: labelToUuid("nb", table, name),
   });
   const sb: Tables = {
-    Encap: [1, 2].map((gatewayNumber) => ({
+    Encap: all.map((gatewayNumber) => ({
       _uuid: `gw${gatewayNumber}`,
       ...tunnel(gatewayNumber),
       chassis_name: `gw${gatewayNumber}`,
     })),
     Chassis: [
       { name: gw, hostname: `host${n}`, encaps: [gw], other_config: { "is-interconn": "true" } },
-      { name: remote, hostname: `host${other}`, encaps: [remote], other_config: { "is-remote": "true" } },
+      ...others.map((other) => ({
+        name: `gw${other}`,
+        hostname: `host${other}`,
+        encaps: [`gw${other}`],
+        other_config: { "is-remote": "true" },
+      })),
     ],
     Datapath_Binding: [
       datapathOf("Logical_Switch", "ts1", TRANSIT_TUNNEL_KEY),
@@ -93,7 +97,9 @@ function buildZoneTables(n: number, other: number): { readonly nb: Tables; reado
       buildPortBinding(`ts1-${az}`, "patch", "ts1", n, { options: { peer: `${lr}-ts1` } }),
       buildPortBinding(`${lr}-ts1`, "patch", lr, 1, { mac: [zonePortAddress(n)] }),
       buildPortBinding(`cr-${lr}-ts1`, "chassisredirect", lr, 2, { chassis: gw }),
-      buildPortBinding(`ts1-az${other}`, "remote", "ts1", other, { chassis: remote }),
+      ...others.map((other) =>
+        buildPortBinding(`ts1-az${other}`, "remote", "ts1", other, { chassis: `gw${other}` }),
+      ),
     ],
   };
   return { nb, sb };
@@ -107,13 +113,12 @@ function buildPortBinding(name: string, type: string, datapath: string, key: num
   return { logical_port: name, type, datapath, tunnel_key: key, ...more };
 }
 
-function buildIcTables(): { readonly icNb: Tables; readonly icSb: Tables } {
-  const both = [1, 2] as const;
+function buildIcTables(all: readonly number[]): { readonly icNb: Tables; readonly icSb: Tables } {
   const icSb: Tables = {
     IC_SB_Global: [{ nb_ic_cfg: 1 }],
-    Availability_Zone: both.map((n) => ({ name: `az${n}`, nb_ic_cfg: 1 })),
-    Encap: both.map((n) => ({ _uuid: `gw${n}`, ...tunnel(n), gateway_name: `gw${n}` })),
-    Gateway: both.map((n) => ({
+    Availability_Zone: all.map((n) => ({ name: `az${n}`, nb_ic_cfg: 1 })),
+    Encap: all.map((n) => ({ _uuid: `gw${n}`, ...tunnel(n), gateway_name: `gw${n}` })),
+    Gateway: all.map((n) => ({
       name: `gw${n}`,
       hostname: `host${n}`,
       availability_zone: `az${n}`,
@@ -127,7 +132,7 @@ function buildIcTables(): { readonly icNb: Tables; readonly icSb: Tables } {
         tunnel_key: TRANSIT_TUNNEL_KEY,
       },
     ],
-    Port_Binding: both.map((n) => ({
+    Port_Binding: all.map((n) => ({
       logical_port: `ts1-az${n}`,
       transit_switch: "ts1",
       availability_zone: `az${n}`,
@@ -138,7 +143,7 @@ function buildIcTables(): { readonly icNb: Tables; readonly icSb: Tables } {
       nb_ic_uuid: labelToUuid("icNb", "Transit_Switch", "ts1"),
       external_ids: { "router-id": labelToUuid("nb", "Logical_Router", `lr${n}`) },
     })),
-    Route: both.map((n) => ({
+    Route: all.map((n) => ({
       _uuid: `az${n}`,
       transit_switch: "ts1",
       availability_zone: `az${n}`,
@@ -181,24 +186,25 @@ const WORKING_ZONE: ZoneComponents = {
 export class DeploymentFixture {
   readonly #tables: ReadonlyMap<DatabaseId, Tables>;
   /** The liveness of each zone. Delete an entry to make the state unknown. */
-  readonly liveness = new Map<string, ZoneComponents>([
-    ["az1", WORKING_ZONE],
-    ["az2", WORKING_ZONE],
-  ]);
+  readonly liveness = new Map<string, ZoneComponents>();
+  readonly #zones: readonly `az${number}`[];
 
   #hasRbac = false;
 
-  constructor() {
-    const { icNb, icSb } = buildIcTables();
-    const [az1, az2] = [buildZoneTables(1, 2), buildZoneTables(2, 1)];
-    this.#tables = new Map<DatabaseId, Tables>([
+  constructor(zoneCount = 2) {
+    const all = Array.from({ length: zoneCount }, (_, i) => i + 1);
+    const { icNb, icSb } = buildIcTables(all);
+    const tables = new Map<DatabaseId, Tables>([
       ["ic.nb", icNb],
       ["ic.sb", icSb],
-      ["az1.nb", az1.nb],
-      ["az1.sb", az1.sb],
-      ["az2.nb", az2.nb],
-      ["az2.sb", az2.sb],
     ]);
+    for (const n of all) {
+      const { nb, sb } = buildZoneTables(n, all);
+      tables.set(`az${n}.nb`, nb).set(`az${n}.sb`, sb);
+      this.liveness.set(`az${n}`, WORKING_ZONE);
+    }
+    this.#tables = tables;
+    this.#zones = all.map((n) => `az${n}` as const);
   }
 
   /** Updates the columns of a row. New map entries are merged into the existing map. */
@@ -292,7 +298,7 @@ export class DeploymentFixture {
   get dumps(): DeploymentDumps {
     const read = (database: DatabaseId, name: DatabaseName) =>
       getDump(name, this.#tables.get(database) ?? {}, this.#hasRbac);
-    const names = ["az1", "az2"] as const;
+    const names = this.#zones;
     return {
       icNb: read("ic.nb", "icNb"),
       icSb: read("ic.sb", "icSb"),

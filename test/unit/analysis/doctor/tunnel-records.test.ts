@@ -6,6 +6,8 @@ import { compareReachability } from "#analysis/reachability/index";
 import { diagnoseDeployment } from "#analysis/status/diagnose-deployment";
 import { listGateways } from "#analysis/status/gateways";
 import { computeStatus } from "#analysis/status/status";
+import { summarizeStatus } from "#analysis/status/verdict";
+import { buildTopology } from "#analysis/topology/build-topology";
 import { DRAIN_PRIORITY_KEY, SAVED_PRIORITY_KEY } from "#core/schema/keys/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { findDownTunnelWarnings } from "#operations/pipeline/plan/attachment-warnings";
@@ -35,13 +37,26 @@ test.each([
   ["the first end", [CUT]],
   ["the second end", [record("gw2", [down("gw1")])]],
   ["both ends", [CUT, record("gw2", [down("gw1")])]],
+])(
+  "a tunnel that is down at %s is one finding that fails both zones, and breaks its paths",
+  (_, mutations) => {
+    const deployment = build(mutations);
+    expect(listCauses(deployment)).toEqual(["IC0112:gw1/gw2 null"]);
+    expect(computeStatus(deployment)).toMatchObject({
+      zones: [{ state: "failed" }, { state: "failed" }],
+      paths: { broken: 2, reachable: 0 },
+    });
+  },
+);
+
+test.each([
   ["one end, after the other saw it up", [CUT, record("gw2", [up("gw1")])]],
   ["one end, before the other saw it up", [CUT, record("gw2", [up("gw1", NOW)])]],
-])("a tunnel that is down at %s is one finding in one zone, and breaks its paths", (_, mutations) => {
+])("a tunnel that is down at %s is one finding in the other zone, and breaks its paths", (_, mutations) => {
   const deployment = build(mutations);
-  expect(listCauses(deployment)).toEqual(["IC0112:gw1/gw2 az1"]);
+  expect(listCauses(deployment)).toEqual(["IC0112:gw1/gw2 az2"]);
   expect(computeStatus(deployment)).toMatchObject({
-    zones: [{ state: "failed" }, { state: "healthy" }],
+    zones: [{ state: "healthy" }, { state: "failed" }],
     paths: { broken: 2, reachable: 0 },
   });
 });
@@ -81,9 +96,9 @@ test("a trace stops at a tunnel that is down, and the ports at its ends are down
 });
 
 test.each([
-  ["no gateway reaches it", down("gw2"), "IC0112:gw2 az2"],
-  ["another gateway reaches it", up("gw2"), "IC0112:gw1/gw2 az1"],
-])("a gateway is named only if several tunnels to it are down: %s", (_, entry, cause) => {
+  ["no gateway reaches it", down("gw2"), "IC0112:gw1/gw2/gw3 null"],
+  ["another gateway reaches it", up("gw2"), "IC0112:gw1/gw2 null"],
+])("a gateway is not blamed for its tunnels to a single zone: %s", (_, entry, cause) => {
   const deployment = build([CUT, record("gw3", [entry])], buildTenantFixture(2, [2]));
   expect(listCauses(deployment)).toEqual([cause]);
   const monitor = followChange(build([], buildTenantFixture(2, [2])), deployment);
@@ -147,12 +162,47 @@ test.each([
 ])("a gateway with %s gets the fix that moves its ports, if there is one", (_, mutations, command) => {
   const standby = [addChassis("gw3", "registered"), assign("gw1", "gw3"), addBfdPeer];
   const { findings } = diagnoseDeployment(
-    build([...standby, ...mutations, CUT], addVms(new DeploymentFixture())),
+    build(
+      [...standby, ...mutations, record("gw1", [down("gw2", "no-route")])],
+      addVms(new DeploymentFixture()),
+    ),
   );
   const fixes = findings.find(({ code }) => code === "IC0112")?.fix;
   expect(fixes?.map(({ argv }) => argv.join(" "))).toEqual([
+    ...(command ? ["ovn-icctl gateway ping"] : []),
+    "ip route show table all",
     ...(command ? [command] : []),
-    "ovn-icctl gateway ping",
+  ]);
+});
+
+test.each([
+  ["a working standby", []],
+  ["a drained predecessor", [drain("gw3"), lowerPriority]],
+])("a gateway with %s is not moved if both ends are suspects", (_, mutations) => {
+  const standby = [addChassis("gw3", "registered"), assign("gw1", "gw3"), addBfdPeer];
+  const { findings } = diagnoseDeployment(
+    build([...standby, ...mutations, CUT], addVms(new DeploymentFixture())),
+  );
+  const ping = ["ovn-icctl", "gateway", "ping"];
+  expect(findings.find(({ code }) => code === "IC0112")?.fix).toMatchObject([
+    { zone: "az1", argv: ping },
+    { zone: "az2", argv: ping },
+  ]);
+});
+
+test("the verdict, the trace, the topology and the alert name both zones if both ends are suspects", () => {
+  const fixture = createDeploymentWithVms();
+  const deployment = build([CUT], fixture);
+  const both = /az1.*az2/;
+  expect(summarizeStatus(computeStatus(deployment)).text).toMatch(both);
+  expect(runTrace(fixture.dumps).forward.paths[0]?.obstacles).toMatchObject([
+    { zone: null, text: expect.stringMatching(both) },
+  ]);
+  expect(buildTopology(deployment, runChecks(deployment, DOCTOR_CHECKS)).causes).toMatchObject([
+    { zones: ["az1", "az2"] },
+  ]);
+  expect(followChange(build([]), deployment).health.owners).toEqual([
+    { id: "IC0112:gw1/gw2", kind: "zone", name: "az1,az2" },
   ]);
 });
 

@@ -130,6 +130,7 @@ test.each<[Partial<ObservedFault>, string]>([
     kind: "tunnel-down",
     id: createLagId("az1"),
     zone: "az1",
+    suspects: [{ zone: "az1", gateway: "gw1" }],
     gateways: ["gw1", "gw2"],
     tunnels: [["gw1", "gw2"]],
     text: "observed",

@@ -6,10 +6,10 @@ import type { ObservedFault } from "#core/model/gateways/observed-fault";
 import type { TunnelCause } from "#core/model/gateways/tunnel-record";
 import type { RowRef } from "#core/model/index";
 import { chassisRef, icGatewayRef } from "#core/model/index";
-import { groupByKeys, selectDistinct } from "#core/util/group-by";
+import { groupByKeys } from "#core/util/group-by";
 import type { Fix } from "#core/util/problem";
 import { suggestArgv } from "#core/util/suggested-commands";
-import { formatNameList } from "#core/util/summarize-names";
+import { formatNameList, MAX_LISTED_NAMES } from "#core/util/summarize-names";
 import { listObservedFaults } from "#deployment/gateways/observed-faults";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 
@@ -37,13 +37,16 @@ export function reportObservedFaults(deployment: DeploymentState, kind: Observed
     .filter((fault) => fault.kind === kind)
     .map((fault) => ({
       zone: fault.zone,
+      ...(fault.zone === null && {
+        suspectZones: [...new Set(fault.suspects.map(({ zone }) => zone))].sort(),
+      }),
       text: [fault.text, ...describeReasons(fault)].join("; "),
       rows: fault.gateways.flatMap((name) => findGatewayRow(deployment, fault.zone, name) ?? []),
       key: fault.gateways,
       isShared: true,
       faults: [fault.id],
       ...(fault.causedBy.length > 0 && { causedBy: fault.causedBy }),
-      fix: [...fault.moves.map(toMoveFix), ...listInspections(deployment, fault)],
+      fix: [...listInspections(deployment, fault), ...fault.moves.map(toMoveFix)],
     }));
 }
 
@@ -62,7 +65,7 @@ function describeReasons({ reasons }: ObservedFault): string[] {
 
 function findGatewayRow(
   { ic, loadedZones }: DeploymentState,
-  zone: string,
+  zone: string | null,
   name: string,
 ): RowRef | undefined {
   const chassis = loadedZones.get(zone)?.view.sbIndexes.chassisByName.get(name);
@@ -76,8 +79,11 @@ function toMoveFix({ verb, gateway, from }: ObservedFault["moves"][number]): Fix
   return { zone: null, argv: suggestArgv("gateway", verb, gateway), condition };
 }
 
-/** Lists the command of each specific cause once. Without one, `gateway ping` shows the details. */
-function listInspections(deployment: DeploymentState, { zone, gateways, reasons }: ObservedFault): Fix[] {
+/**
+ * Lists the command of each specific cause. Without one, `gateway ping` shows the details. It also precedes a move,
+ * because a drained gateway has nothing to test.
+ */
+function listInspections(deployment: DeploymentState, { suspects, reasons, moves }: ObservedFault): Fix[] {
   const inspect = (owner: string, gateway: string, argv: readonly string[]): Fix => {
     const state = deployment.loadedZones.get(owner);
     const host = (state && getChassisHost(state, gateway).hostname) || gateway;
@@ -87,7 +93,9 @@ function listInspections(deployment: DeploymentState, { zone, gateways, reasons 
     const { argv } = HINTS[reason.cause];
     return argv ? inspect(reason.zone, reason.gateway, argv) : [];
   });
-  if (specific.length > 0) return selectDistinct(specific, ({ argv }) => argv.join(" "));
-  const [probing = { zone, gateway: gateways[0] ?? "" }] = reasons;
-  return [inspect(probing.zone, probing.gateway, suggestArgv("gateway", "ping"))];
+  const pings = suspects.map(({ zone, gateway }) => inspect(zone, gateway, suggestArgv("gateway", "ping")));
+  return [...(specific.length === 0 || moves.length > 0 ? pings : []), ...specific].slice(
+    0,
+    MAX_LISTED_NAMES,
+  );
 }

@@ -27,7 +27,7 @@ export const MONITOR_METRICS = {
   ovn_ic_zone_state:
     "1 for the current state of each zone (az): healthy, affected, degraded, failed, unknown or peer.",
   ovn_ic_fault:
-    "1 for each cause of a failed or degraded state, by kind (zone, tenant or ic), az or tenant, state, code, check and check_group. For a fault of a component, finding is its identity.",
+    "1 for each cause of a failed or degraded state, by kind (zone, tenant or ic), az or tenant, state, code, check and check_group. For a fault of a component, finding is its identity. If either end of a tunnel can be at fault, az lists the zones, separated by commas.",
   ovn_ic_tunnel_recorded:
     "1 for each direction of a tunnel (gateway, remote_gateway) whose state, up or down, a current record of gateway ping --watch shows.",
   ovn_ic_peer: "1 for each zone (az) that is not configured, even while IC-SB shows that it has failed.",
@@ -229,8 +229,8 @@ function registerTenantMetrics(series: MonitorSeries, read: () => MonitorReport)
     ),
   );
   series.gauge("ovn_ic_doctor_findings", ["az", "code", "check", "severity"], () => {
-    const labels = read().health.findings.map(({ zone, code, name, severity }) => ({
-      az: zone ?? "",
+    const labels = read().health.findings.map(({ zone, suspectZones, code, name, severity }) => ({
+      az: suspectZones?.join() ?? zone ?? "",
       code,
       check: name,
       // `info` is the conventional label in Prometheus.

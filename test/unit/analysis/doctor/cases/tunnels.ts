@@ -38,7 +38,7 @@ export const TUNNEL_CASES: readonly CheckCase[] = [
     code: "IC0113",
     mutate: record("gw1", [{ ...up("gw2"), dropsLargePackets: true }]),
     findings: ["IC0113 warning"],
-    fix: ["az1: ovn-icctl gateway ping"],
+    fix: ["az1: ovn-icctl gateway ping", "az2: ovn-icctl gateway ping"],
     nearMiss: record("gw1", [up("gw2")]),
   },
   {
