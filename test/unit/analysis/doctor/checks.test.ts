@@ -107,7 +107,10 @@ test.each(CASES)("status is not healthier than doctor for $code (case %$)", ({ m
   const { deployment } = diagnoseCase(mutate);
   const report = runChecks(deployment, DOCTOR_CHECKS);
   const { zones, ic, transits } = deriveStatus(deployment, report);
-  for (const { zone, severity, code } of report.findings) {
+  const byZone = report.findings.flatMap((finding) =>
+    (finding.suspectZones ?? [finding.zone]).map((zone) => ({ ...finding, zone })),
+  );
+  for (const { zone, severity, code } of byZone) {
     // Crossed keys involve two tenants, and count against them instead of the zone.
     if (code === "IC0810") {
       expect(transits.map(({ state }) => state)).toEqual(["failed", "failed"]);

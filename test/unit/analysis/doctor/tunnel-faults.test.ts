@@ -49,7 +49,7 @@ interface FaultRow {
   readonly isolated?: readonly string[];
   /** Changes the configuration. */
   readonly mutate?: FixtureMutation;
-  /** The zone that has the fault; null if the fault is between the zones, or if there is none. */
+  /** The zone that has the fault; null if the fault is between the zones, or in a row without a fault. */
   readonly faultAt: string | null;
   /** The zones that each IC0112 finding names. */
   readonly blamed: readonly string[];

@@ -26,11 +26,13 @@ function getImpliedSeverities({ ic, zones }: DeploymentStatus, tenants: readonly
   );
 }
 
-/** Returns the highest severity of the alerts of each subject. */
+/** Returns the highest severity of the alerts of each subject. One alert can name several zones. */
 function getSeverities(alerts: readonly Alert[] = []) {
   const pages = alerts.filter(({ severity }) => severity === "critical");
   return Object.fromEntries(
-    [...alerts, ...pages].map(({ az, tenant, kind, severity }) => [az ?? tenant ?? kind, severity]),
+    [...alerts, ...pages].flatMap(({ az, tenant, kind, severity }) =>
+      (az?.split(",") ?? [tenant ?? kind]).map((name) => [name, severity]),
+    ),
   );
 }
 
