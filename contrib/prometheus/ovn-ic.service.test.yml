@@ -220,6 +220,22 @@ tests:
       - expr: *tunnel-alerts
         eval_time: 4m
         exp_samples: *unrecorded
+  - name: a dismissed direction raises no alert while its monitor is current
+    interval: 10s
+    input_series:
+      - *m1
+      - *ping
+      - { series: 'ovn_ic_analysis_timestamp_seconds{instance="m2"}', values: "1x60" }
+      - { series: 'ovn_ic_tunnel_recorded{gateway="g1", remote_gateway="g2", state="up", instance="m1"}', values: "1x60" }
+      - { series: 'ovn_ic_tunnel_recorded{gateway="g1", remote_gateway="g2", state="dismissed", instance="m1"}', values: "_x3 1x56" }
+      - { series: 'ovn_ic_tunnel_recorded{gateway="g1", remote_gateway="g3", state="dismissed", instance="m2"}', values: "1x60" }
+      - { series: 'ovn_ic_tunnel_recorded{gateway="g3", remote_gateway="g1", state="dismissed", instance="m1"}', values: "1x60" }
+      - { series: 'ovn_ic_tunnel_state{gateway="g1", remote_gateway="g2", state="down"}', values: "0 0 1x58" }
+      - { series: 'ovn_ic_tunnel_state{gateway="g1", remote_gateway="g3", state="down"}', values: "0 0 1x58" }
+      - { series: 'ovn_ic_tunnel_state{gateway="g3", remote_gateway="g1", state="down"}', values: "0 0 1x58" }
+    promql_expr_test:
+      - { expr: *tunnel-alerts, eval_time: 50s, exp_samples: *unrecorded }
+      - { expr: *tunnel-alerts, eval_time: 4m, exp_samples: *unrecorded }
   - name: a record that keeps showing a failed tunnel as up delays its alert by a minute
     interval: 10s
     input_series:

@@ -3,8 +3,7 @@
 import type { MonitoredSchema, OvsdbClient, Replica } from "ovsdb-client-ts";
 import type { Schemas } from "#core/model/index";
 import type { EchoEndpoint } from "#core/net/echo-request";
-import { parsePortAddresses } from "#core/net/port-addresses";
-import { isLinkLocalNexthop, prefixContains } from "#core/net/prefix";
+import { pairEchoEndpoints } from "#core/net/echo-request";
 import { DATAPATH_TRANSIT_SWITCH_KEY, DISTRIBUTED_PORT_OPTION, PEER_OPTION } from "#core/schema/keys/index";
 import type { PortBinding } from "#core/schema/sb";
 import { groupByKeys } from "#core/util/group-by";
@@ -161,7 +160,10 @@ export function findPingTargets(
   return active.flatMap((local): PingTarget[] => {
     const localZone = directory?.ports.get(local.switchPort.logical_port)?.zone;
     const present = (remotePorts.get(local.switchPort.datapath) ?? []).flatMap((remote) => {
-      const pairs = pairAddresses(local.routerPort, remote);
+      const pairs = pairEchoEndpoints(local.routerPort.mac, remote.mac).map((pair) => ({
+        ...pair,
+        remoteKey: Number(remote.tunnel_key),
+      }));
       return (pairs.length > 0 ? pairs : [null]).map((addresses) => ({
         local,
         remotePort: remote.logical_port,
@@ -191,27 +193,4 @@ export function listUntestedZones(directory: ZoneDirectory, targets: readonly Pi
     targets.flatMap(({ zone, local }) => [zone, directory.ports.get(local.switchPort.logical_port)?.zone]),
   );
   return directory.zones.filter((zone) => !covered.has(zone)).sort();
-}
-
-/**
- * Returns, for each address family, the first pair of addresses, one from each port, that are in the same
- * subnet.
- */
-function pairAddresses(localPort: PortBinding, remotePort: PortBinding): PingTarget["addresses"][] {
-  const [local, remote] = [localPort, remotePort].map(({ mac }) => parsePortAddresses([...mac][0] ?? ""));
-  if (!local || !remote) return [];
-  return (["ipv4", "ipv6"] as const).flatMap((family) =>
-    local[family]
-      .filter((source) => !isLinkLocalNexthop(source))
-      .flatMap((source) =>
-        remote[family]
-          .filter((destination) => prefixContains(source, { ...destination, length: source.length }))
-          .map((destination) => ({
-            source: { mac: local.mac, address: source },
-            destination: { mac: remote.mac, address: destination },
-            remoteKey: Number(remotePort.tunnel_key),
-          })),
-      )
-      .slice(0, 1),
-  );
 }

@@ -32,7 +32,6 @@ import { listGatewayDrains } from "#deployment/gateways/gateway-drains";
 import type { StandbyIsolation } from "#deployment/gateways/gateway-isolation";
 import { assessGatewayLoss } from "#deployment/gateways/gateway-isolation";
 import { listIpsecMismatches } from "#deployment/gateways/ipsec";
-import { listObservedFaults } from "#deployment/gateways/observed-faults";
 import { listOutdatedCopies, listUnpublishedChanges } from "#deployment/gateways/port-copies";
 import { findPortTunnelFault } from "#deployment/gateways/tunnel-faults";
 import { listActiveGateways } from "#deployment/gateways/tunnel-observations";
@@ -58,6 +57,7 @@ import { listPortPins } from "../fixes/port-pins.ts";
 import { describeCause } from "../paths/descriptions.ts";
 import type { FailoverLoss, PortFailover } from "../reachability/index.ts";
 import { findFailoverLosses } from "../reachability/index.ts";
+import { listObservedFaults } from "../trace/index.ts";
 
 /** A chassis that is an interconnection gateway, is assigned to a transit port, or is drained. */
 export interface ListedGateway {

@@ -20,7 +20,6 @@ import { formatTenant, listTagTenants, listTenantPorts } from "#deployment/domai
 import { hasTenants } from "#deployment/domains/tenant-transits";
 import type { DrainedGateway } from "#deployment/gateways/gateway-drains";
 import { listGatewayDrains } from "#deployment/gateways/gateway-drains";
-import { listObservedTunnels } from "#deployment/gateways/tunnel-observations";
 import type { ZoneLiveness } from "#deployment/liveness/liveness";
 import { getTenantSelection } from "#deployment/scope/selected-tenants";
 import { describeUnreachable } from "#deployment/state/database-dump";
@@ -54,6 +53,7 @@ import { BASELINE_OPTIONS } from "../doctor/run/run-checks.ts";
 import { countPaths } from "../paths/paths.ts";
 import type { LossCounts, PathCounts } from "../paths/summary.ts";
 import type { AssertionCounts } from "../reachability/index.ts";
+import { listObservedTunnels } from "../trace/index.ts";
 import type { AttributedFinding } from "./attribution.ts";
 import { attributeFindings, checkSelectedTenants, selectTransitStatuses } from "./attribution.ts";
 import type { ZoneMode } from "./stages.ts";

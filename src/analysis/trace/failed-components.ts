@@ -4,12 +4,12 @@ import { memoizeByIdentity } from "#core/model/index";
 import { suggestArgv } from "#core/util/suggested-commands";
 import { LATE_HYPERVISOR, listLateHypervisors } from "#deployment/domains/late-hypervisors";
 import { listDownGateways } from "#deployment/gateways/bypassed-gateways";
-import { findTunnelOutage } from "#deployment/gateways/observed-faults";
 import type { ZoneComponent } from "#deployment/liveness/zone-components";
 import { describeZoneComponent, listFailedComponents } from "#deployment/liveness/zone-components";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { TraceObstacle, TraceStep } from "./state/steps.ts";
 import type { TraceState } from "./state/trace-state.ts";
+import { findTunnelOutage } from "./tunnel-records.ts";
 
 /**
  * Lists the failed controllers and ovn-northd of the zones on a path, and the failed chassis that it uses.

@@ -37,6 +37,15 @@ export { tracePacket, traceRequest } from "./trace.ts";
 export type { TraceQuery } from "./trace-traffic.ts";
 export { traceTraffic } from "./trace-traffic.ts";
 
+// The gateways' records, without the entries whose probes the configuration drops.
+
+export {
+  keepDismissedEntries,
+  listObservedFaults,
+  listObservedTunnels,
+  omitObservedFaults,
+} from "./tunnel-records.ts";
+
 // Endpoints.
 
 export type { TraceEndpoint } from "./endpoints/endpoints.ts";

@@ -3,12 +3,11 @@
 import type { RowRef } from "#core/model/index";
 import type { Address } from "#core/net/prefix";
 import { formatAddress, isMulticast, isSameAddress } from "#core/net/prefix";
-import type { LogicalRouterPort } from "#core/schema/nb";
 import { groupByKeys } from "#core/util/group-by";
 import { getOrCreate } from "#core/util/maps";
 import type { ZoneComponent } from "#deployment/liveness/zone-components";
 import type { DeploymentState, UnavailableDatabase } from "#deployment/state/deployment-state";
-import { isLoaded, isPeer, listUnavailableDatabases } from "#deployment/state/deployment-state";
+import { isPeer, listUnavailableDatabases } from "#deployment/state/deployment-state";
 import { suggestFaultFixes } from "../faults/catalog.ts";
 import type { TracePacket, TraceService } from "../routing/packet.ts";
 import { reversePacket } from "../routing/packet.ts";
@@ -27,9 +26,9 @@ import type { Lookup } from "./state/lookups.ts";
 import { recordLookup } from "./state/lookups.ts";
 import type { TraceObstacle, TraceStep } from "./state/steps.ts";
 import type { NetworkTarget, TraceState } from "./state/trace-state.ts";
-import { updateTrace } from "./state/trace-state.ts";
 import type { ZoneSegment } from "./state/zone-segments.ts";
-import { walkPaths } from "./walk.ts";
+import type { TraceOrigin } from "./walk.ts";
+import { traceFrom, traceReply } from "./walk.ts";
 
 /**
  * The possible results of a trace. `ambiguous` means that only some paths reach the destination. `unknown`
@@ -183,13 +182,6 @@ export function traceRequest(
   });
 }
 
-/** The start of a trace. `zone` is a readable zone: for a packet from a peer, that of its destination. */
-interface TraceOrigin {
-  readonly zone: string;
-  readonly row: RowRef | PeerOrigin;
-  readonly requestPort?: LogicalRouterPort | undefined;
-}
-
 function findOrigin({ at, peer, target }: TraceEndpoint, other: TraceEndpoint): TraceOrigin | null {
   if (at !== null) return { zone: at.zone, row: at.row, requestPort: target?.network?.port };
   return peer === undefined || other.at === null ? null : { zone: other.at.zone, row: peer };
@@ -227,26 +219,14 @@ function traceReplies(
   expected: TracePacket,
   target: NetworkTarget | null,
 ): TraceState[] {
-  const { zone, deliveredTo: row, chassis, connections, isAnyHost, requestPort } = request;
   const peer = findReceivingPeer(request);
   // If the request has returned to the peer that sent it, the reply need not leave that peer.
   const isGuess = request.isGuess || (peer !== null && peer.zone === request.steps[0]?.zone);
   const packet = reversePacket(request.packet);
   const send = (canCreateConnection: boolean) =>
-    traceFrom(deployment, row && { zone: zone.name, row: peer ?? row }, {
-      packet,
-      lookups: request.lookups,
-      requestSteps: request.steps,
-      chassis,
-      binding: request.binding,
-      connections,
-      isGuess,
-      isAnyHost,
-      usesHostAcls: request.usesHostAcls,
-      requestPort,
-      target,
-      canCreateConnection,
-    }).map((reply) => checkReplyAddresses(reply, expected, request));
+    traceReply(deployment, request, { isGuess, target, canCreateConnection }, peer).map((reply) =>
+      checkReplyAddresses(reply, expected, request),
+    );
   const first = send(packet.service?.protocol === "udp");
   if (packet.service?.protocol !== "tcp") return first;
   const data = send(true);
@@ -282,40 +262,6 @@ function listSenders(branches: readonly TraceState[]): (string | null)[] {
   return [
     ...new Set(branches.flatMap(({ steps: [first] }) => (first?.kind === "port" ? first.chassis : []))),
   ];
-}
-
-function traceFrom(
-  deployment: DeploymentState,
-  from: TraceOrigin | null,
-  start: Pick<TraceState, "packet" | "lookups"> & Partial<TraceState>,
-): TraceState[] {
-  const zone = deployment.zones.get(from?.zone);
-  if (from === null || !isLoaded(zone)) return [];
-  const trace: TraceState = {
-    zone,
-    chassis: null,
-    binding: undefined,
-    steps: [],
-    obstacles: [],
-    connections: [],
-    canCreateConnection: false,
-    isGuess: false,
-    isHypothetical: false,
-    requestSteps: [],
-    isAnyHost: false,
-    usesHostAcls: false,
-    mark: null,
-    segments: [],
-    openSegment: null,
-    visited: [],
-    deliveredTo: null,
-    requestPort: from.requestPort ?? null,
-    target: null,
-    addressee: null,
-    packet: start.packet,
-    lookups: start.lookups,
-  };
-  return walkPaths(deployment, updateTrace(trace, start), from.row);
 }
 
 /** Groups the delivered branches of a request that produce the same reply. The key is the first branch of a group. */

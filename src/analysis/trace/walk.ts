@@ -13,6 +13,7 @@ import { resolveNeighbor } from "#deployment/ports/neighbors";
 import { findIncompleteLinkFault } from "#deployment/ports/port-faults";
 import { findOriginalPort, findUnregisteredVmPort, walkLinkedSwitches } from "#deployment/ports/switch-links";
 import type { DeploymentState } from "#deployment/state/deployment-state";
+import { isLoaded } from "#deployment/state/deployment-state";
 import { reversePacket } from "../routing/packet.ts";
 import { ANY_HOST_PORT, listHostChassis } from "./endpoints/network-endpoints.ts";
 import type { PeerOrigin } from "./peers.ts";
@@ -41,15 +42,79 @@ import { getPortMac } from "./state/zone-segments.ts";
  */
 const MAX_PATHS = 500;
 
-/**
- * Follows a packet along every possible path, and returns the final state of each path.
- * @param origin a peer, or the source port, router or switch in `trace.zone`
- */
-export function walkPaths(
+/** The port at which a packet is injected into a switch, without passing the port's VM or router. */
+type SwitchIngress = Pick<Extract<NextStage, { to: "switch" }>, "ls" | "port">;
+
+/** The start of a trace. `zone` is a readable zone: for a packet from a peer, that of its destination. */
+export interface TraceOrigin {
+  readonly zone: string;
+  readonly row: RowRef | PeerOrigin | SwitchIngress;
+  readonly requestPort?: LogicalRouterPort | undefined;
+}
+
+/** Follows a packet along every possible path, and returns the final state of each path. */
+export function traceFrom(
   deployment: DeploymentState,
-  trace: TraceState,
-  origin: RowRef | PeerOrigin,
+  from: TraceOrigin | null,
+  start: Pick<TraceState, "packet" | "lookups"> & Partial<TraceState>,
 ): TraceState[] {
+  const zone = deployment.zones.get(from?.zone);
+  if (from === null || !isLoaded(zone)) return [];
+  const trace: TraceState = {
+    zone,
+    chassis: null,
+    binding: undefined,
+    steps: [],
+    obstacles: [],
+    connections: [],
+    canCreateConnection: false,
+    isGuess: false,
+    isHypothetical: false,
+    requestSteps: [],
+    isAnyHost: false,
+    usesHostAcls: false,
+    mark: null,
+    segments: [],
+    openSegment: null,
+    visited: [],
+    deliveredTo: null,
+    requestPort: from.requestPort ?? null,
+    target: null,
+    addressee: null,
+    packet: start.packet,
+    lookups: start.lookups,
+  };
+  return walkPaths(deployment, updateTrace(trace, start), from.row);
+}
+
+/**
+ * Follows the reply to a request. The result is empty if the request was not delivered.
+ * @param peer the peer that has received the request
+ */
+export function traceReply(
+  deployment: DeploymentState,
+  request: TraceState,
+  changes: Partial<TraceState> = {},
+  peer: PeerOrigin | null = null,
+): TraceState[] {
+  const { zone, deliveredTo: row, chassis, connections, isGuess, isAnyHost, requestPort } = request;
+  return traceFrom(deployment, row && { zone: zone.name, row: peer ?? row }, {
+    packet: reversePacket(request.packet),
+    lookups: request.lookups,
+    requestSteps: request.steps,
+    chassis,
+    binding: request.binding,
+    connections,
+    isGuess,
+    isAnyHost,
+    usesHostAcls: request.usesHostAcls,
+    requestPort,
+    ...changes,
+  });
+}
+
+/** @param origin a peer, or the source port, router or switch in `trace.zone` */
+function walkPaths(deployment: DeploymentState, trace: TraceState, origin: TraceOrigin["row"]): TraceState[] {
   const { destination, header } = trace.packet;
   // A set of packets (`header`) is traced even for a multicast IP address, because it stands only for unicast
   // Ethernet frames.
@@ -91,7 +156,13 @@ function getDeliveryPort({ deliveredTo }: TraceState): string | null {
 }
 
 /** Returns the first stages of a packet that a port, a switch or a router sends. */
-function startWalk(deployment: DeploymentState, trace: TraceState, { table, uuid }: RowRef): NextStage[] {
+function startWalk(
+  deployment: DeploymentState,
+  trace: TraceState,
+  origin: RowRef | SwitchIngress,
+): NextStage[] {
+  if ("ls" in origin) return [{ to: "switch", trace, ...origin, nexthop: trace.packet.destination }];
+  const { table, uuid } = origin;
   const { nb, nbIndexes, sbIndexes } = trace.zone.view;
   const port = table === "Logical_Switch_Port" ? nb.Logical_Switch_Port.get(uuid) : undefined;
   if (port !== undefined) return startFromVm(deployment, trace, port);

@@ -1,5 +1,7 @@
 /** Builds ICMP echo requests (RFC 792) and ICMPv6 echo requests (RFC 4443) as Ethernet frames. */
+import { parsePortAddresses } from "./port-addresses.ts";
 import type { Address } from "./prefix.ts";
+import { isLinkLocalNexthop, prefixContains } from "./prefix.ts";
 
 /** The MAC address and one IP address of a port. */
 export interface EchoEndpoint {
@@ -87,4 +89,26 @@ function computeChecksum(bytes: readonly number[]): number[] {
 /** Returns the low 16 bits of a number in network byte order. */
 function toBytes(value: number): number[] {
   return [(value >>> 8) & 0xff, value & 0xff];
+}
+
+/**
+ * Returns, for each address family, the first pair of addresses, one from each port, that are in the same subnet.
+ * Each argument has the entries of a port in the form `MAC IP...`, of which only the first is used.
+ */
+export function pairEchoEndpoints(...ports: [local: readonly string[], remote: readonly string[]]) {
+  const [local, remote] = ports.map(([entry = ""]) => parsePortAddresses(entry));
+  if (!local || !remote) return [];
+  return (["ipv4", "ipv6"] as const).flatMap((family) =>
+    local[family]
+      .filter((source) => !isLinkLocalNexthop(source))
+      .flatMap((source) =>
+        remote[family]
+          .filter((destination) => prefixContains(source, { ...destination, length: source.length }))
+          .map((destination) => ({
+            source: { mac: local.mac, address: source },
+            destination: { mac: remote.mac, address: destination },
+          })),
+      )
+      .slice(0, 1),
+  );
 }

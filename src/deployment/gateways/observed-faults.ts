@@ -1,7 +1,4 @@
-/**
- * Derives one fault for each cause that the gateways' records show. The checks, the traces and the list of gateways
- * all use `listObservedFaults`, so a state from `omitObservedFaults` hides the records from all of them.
- */
+/** Derives one fault for each cause that the gateways' records show. */
 
 import { createFaultId, getFaultId } from "#core/model/diagnostics/faults";
 import {
@@ -12,7 +9,7 @@ import {
 } from "#core/model/gateways/gateways";
 import type { ObservedFault } from "#core/model/gateways/observed-fault";
 import { isCutOffFromHypervisors } from "#core/model/gateways/tunnel-record";
-import { groupByKeys, joinKey, memoizeByIdentity } from "#core/model/index";
+import { groupByKeys, joinKey } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { selectDistinct } from "#core/util/group-by";
 import { formatNameList } from "#core/util/summarize-names";
@@ -23,20 +20,14 @@ import type { DeploymentState } from "../state/deployment-state.ts";
 import { isLoaded } from "../state/deployment-state.ts";
 import { findDownGateway } from "./bypassed-gateways.ts";
 import type { ActiveGateway, ObservedTunnel } from "./tunnel-observations.ts";
-import {
-  findCurrentRecords,
-  findLastRecord,
-  listActiveGateways,
-  listObservedTunnels,
-} from "./tunnel-observations.ts";
+import { findLastRecord, listActiveGateways } from "./tunnel-observations.ts";
 import { resolveTunnelBetween } from "./tunnels.ts";
 
-/** Lists the faults that the current records show, including the muted ones. */
-export const listObservedFaults = memoizeByIdentity((state: DeploymentState): readonly ObservedFault[] => {
-  if (state.dumps.observedFaults !== undefined) return state.dumps.observedFaults;
-  const deployment = state.withOptionalIc();
-  if (findCurrentRecords(deployment).size === 0) return [];
-  const tunnels = listObservedTunnels(deployment);
+/** Lists the faults that the current records show. Analyses call `listObservedFaults`. */
+export function deriveObservedFaults(
+  deployment: DeploymentState,
+  tunnels: readonly ObservedTunnel[],
+): ObservedFault[] {
   const up = tunnels.filter((tunnel) => tunnel.state === "up");
   const down = tunnels.filter((tunnel) => tunnel.state === "down" && !isShownByRows(deployment, tunnel));
   const small = up.filter(({ reports }) => reports.some(({ dropsLargePackets }) => dropsLargePackets));
@@ -58,24 +49,7 @@ export const listObservedFaults = memoizeByIdentity((state: DeploymentState): re
       .filter((gateway) => hasLostHypervisors(deployment, gateway))
       .map((gateway) => toBfdFault(deployment, gateway, outages)),
   ];
-});
-
-/** Returns a state in which the records show no fault, for a result that must follow from the configuration alone. */
-export const omitObservedFaults = memoizeByIdentity((deployment: DeploymentState) =>
-  listObservedFaults(deployment).length === 0 ? deployment : deployment.withObservedFaults([]),
-);
-
-/** Finds the fault that stops the packets between two gateways, unless it is muted. */
-export function findTunnelOutage(deployment: DeploymentState, from: string, to: string) {
-  const outages = indexOutages(deployment);
-  return outages.size === 0 ? undefined : outages.get(from < to ? joinKey(from, to) : joinKey(to, from))?.[0];
 }
-
-const indexOutages = memoizeByIdentity((deployment: DeploymentState) =>
-  groupByKeys(listObservedFaults(deployment), ({ kind, isMuted, tunnels }) =>
-    kind === "tunnel-down" && !isMuted ? tunnels.map((pair) => joinKey(...pair)) : [],
-  ),
-);
 
 /** Checks whether the databases show why a tunnel cannot work. The finding about those rows is then the only one. */
 function isShownByRows(

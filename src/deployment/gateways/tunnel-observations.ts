@@ -32,6 +32,8 @@ export interface ObservedTunnel {
   readonly state: RecordedTunnel["state"];
   /** The entries that agree with `state`, and the gateways that have recorded them. */
   readonly reports: readonly (RecordedTunnel & { readonly reporter: ActiveGateway })[];
+  /** The entries that are down but prove nothing, because the configuration drops their probes. */
+  readonly dismissed: ObservedTunnel["reports"];
 }
 
 /** Returns a gateway's record of any age. */
@@ -71,8 +73,11 @@ export const listActiveGateways = memoizeByIdentity((state: DeploymentState): re
   return [...gateways.values()].sort((left, right) => (left.name < right.name ? -1 : 1));
 });
 
-/** Lists the tunnels that are in use, except for those between two peers. */
-export const listObservedTunnels = memoizeByIdentity((deployment: DeploymentState): ObservedTunnel[] => {
+/** Decides whether the configuration drops all probes from one gateway to another. */
+type ProbeTest = (from: ActiveGateway, to: ActiveGateway) => boolean;
+
+/** Lists the tunnels that are in use, except for those between two peers. Analyses call `listObservedTunnels`. */
+export function observeTunnels(deployment: DeploymentState, dropsProbes: ProbeTest): ObservedTunnel[] {
   const gateways = listActiveGateways(deployment);
   const byTransit = groupByKeys(gateways, ({ transits }) => [...transits]);
   return gateways.flatMap((near) => {
@@ -81,21 +86,30 @@ export const listObservedTunnels = memoizeByIdentity((deployment: DeploymentStat
     const byOtherEnd = groupByKeys(near.transits, (name) => byTransit.get(name)?.filter(isOtherEnd) ?? []);
     return gateways.flatMap((far) => {
       const transits = byOtherEnd.get(far);
-      return transits === undefined ? [] : observeTunnel(near, far, transits);
+      return transits === undefined ? [] : observeTunnel(near, far, transits, dropsProbes);
     });
   });
-});
+}
 
-function observeTunnel(near: ActiveGateway, far: ActiveGateway, transits: readonly string[]): ObservedTunnel {
+function observeTunnel(
+  near: ActiveGateway,
+  far: ActiveGateway,
+  transits: readonly string[],
+  dropsProbes: ProbeTest,
+): ObservedTunnel {
   const listEntries = (reporter: ActiveGateway, { name }: ActiveGateway) =>
     (reporter.record?.tunnels ?? [])
       .filter(({ gateway, state }) => gateway === name && state !== "unknown")
       .map((entry) => ({ ...entry, reporter }));
-  const entries = [...listEntries(near, far), ...listEntries(far, near)];
+  const recorded = [...listEntries(near, far), ...listEntries(far, near)];
+  const dismissed = recorded.filter(
+    ({ cause, reporter }) => cause === "no-reply" && dropsProbes(reporter, reporter === near ? far : near),
+  );
+  const entries = recorded.filter((entry) => !dismissed.includes(entry));
   // An `up` can be left over from a gateway that has died. The times come from two clocks, and cannot be compared.
   const state = entries.some((entry) => entry.state === "down") ? "down" : (entries[0]?.state ?? "unknown");
   const reports = entries.filter((entry) => entry.state === state);
-  return { gateways: [near.name, far.name], ends: [near, far], transits, state, reports };
+  return { gateways: [near.name, far.name], ends: [near, far], transits, state, reports, dismissed };
 }
 
 /** Checks whether there are tunnels, and the records show the state of each. */

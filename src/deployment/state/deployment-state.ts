@@ -44,6 +44,8 @@ export interface DeploymentDumps {
   readonly downGateways?: readonly ZoneComponent[];
   /** @internal Replaces the faults that the records in the rows show. See `listObservedFaults`. */
   readonly observedFaults?: readonly ObservedFault[] | undefined;
+  /** @internal Set by `keepDismissedEntries`. */
+  readonly dismissedEntries?: ReadonlySet<string>;
 }
 
 /** One availability zone of a `DeploymentState`. `kind` determines how much of the zone is available. */

@@ -60,11 +60,12 @@ groups:
 
       # A tunnel that is down from its start has no record yet. If records reach a monitor, wait for that of this tunnel.
       # A record that still shows the tunnel as up may be from a dead gateway, so it only delays the alert.
+      # A monitor dismisses a direction whose probes the configuration drops.
       - record: tunnel:ovn_ic_unrecorded_tunnel_down:group
         expr: >-
           group by (gateway, remote_gateway) (
             ovn_ic_tunnel_state{state="down"} == 1
-            unless on (gateway, remote_gateway) tunnel:ovn_ic_tunnel_recorded:group{state="down"}
+            unless on (gateway, remote_gateway) tunnel:ovn_ic_tunnel_recorded:group{state=~"down|dismissed"}
             unless (
               min_over_time(ovn_ic_tunnel_state{state="down"}[1m]) == 0
               and on (gateway, remote_gateway) tunnel:ovn_ic_tunnel_recorded:group

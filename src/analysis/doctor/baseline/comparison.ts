@@ -10,9 +10,9 @@ import {
   listUsedAttachments,
   withMemoizationInBoth,
 } from "#analysis/reachability/index";
+import { omitObservedFaults } from "#analysis/trace/index";
 import { isDrained } from "#core/model/index";
 import type { Steps } from "#core/util/steps";
-import { omitObservedFaults } from "#deployment/gateways/observed-faults";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { ChangedRow } from "./changed-rows.ts";
 import { findChangedRow } from "./changed-rows.ts";

@@ -1,6 +1,6 @@
+import { listObservedFaults } from "#analysis/trace/index";
 import { memoizeByIdentity } from "#core/model/index";
 import { getOrCreate } from "#core/util/maps";
-import { listObservedFaults } from "#deployment/gateways/observed-faults";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { hypervisorsUnreachable } from "../checks/gateways/hypervisors-unreachable.ts";
 import { tunnelDown } from "../checks/gateways/tunnel-down.ts";
@@ -16,7 +16,7 @@ const CHECKS = {
 };
 
 /**
- * Returns a state in which the muted tunnels break no path, because a policy for ICMP can make a working tunnel look
+ * Returns a state in which the muted tunnels break no path, because a peer's policy can make a working tunnel look
  * failed. The states that are derived from the result keep its faults, even if they have only some routing domains.
  */
 export function applyTunnelMutes(deployment: DeploymentState, mutes: readonly Mute[]): DeploymentState {

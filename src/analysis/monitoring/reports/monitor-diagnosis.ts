@@ -9,6 +9,7 @@ import type { PathGroup } from "#analysis/paths/paths";
 import { countByGrade, countByVerdict } from "#analysis/paths/summary";
 import { countAssertions } from "#analysis/reachability/index";
 import { attributeFindings, omitOtherTenants, selectTransitStatuses } from "#analysis/status/attribution";
+import { keepDismissedEntries } from "#analysis/trace/index";
 import { groupByKeys } from "#core/util/group-by";
 import { selectDomains } from "#deployment/scope/select-domains";
 import { getTenantSelection } from "#deployment/scope/selected-tenants";
@@ -37,7 +38,7 @@ export function buildMonitorDiagnosis(
   { deployment: whole, health, mutes, isComplete }: MonitorReport,
   selector: DomainSelector | null = null,
 ): MutedDiagnosis {
-  const deployment = selector === null ? whole : selectDomains(whole, selector);
+  const deployment = selector === null ? whole : selectDomains(keepDismissedEntries(whole), selector);
   const selected = selector && new Set([...(selector.switches ?? []), ...listSeeds(deployment).switches]);
   const isInScope = (transits: readonly string[]) => !selected || transits.some((name) => selected.has(name));
   const isCounted = (paths: Pick<PathGroup, "sources" | "destinations" | "transits">) =>

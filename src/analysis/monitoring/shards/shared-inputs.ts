@@ -5,12 +5,12 @@ import { assessServers, listDatabases } from "#analysis/doctor/facts/servers/dat
 import type { DoctorCheck, Mute } from "#analysis/doctor/index";
 import { DOCTOR_CHECKS } from "#analysis/doctor/index";
 import { isDeploymentCheck } from "#analysis/doctor/model/check";
+import { listObservedFaults } from "#analysis/trace/index";
 import type { ComponentLiveness } from "#core/connection/component-liveness";
 import type { FaultId } from "#core/model/diagnostics/faults";
 import { createFaultId, createLagId } from "#core/model/diagnostics/faults";
 import { listLateHypervisors } from "#deployment/domains/late-hypervisors";
 import { listDownGateways } from "#deployment/gateways/bypassed-gateways";
-import { listObservedFaults } from "#deployment/gateways/observed-faults";
 import { findPortOutages } from "#deployment/gateways/port-outages";
 import { listZoneComponents } from "#deployment/liveness/zone-components";
 import { isDatabaseDump } from "#deployment/state/database-dump";

@@ -1,6 +1,7 @@
 /** Decides the assertions that are stored on the transit switches. */
 
 import { hasTransitPort } from "#analysis/routing/transit-routes";
+import { omitObservedFaults } from "#analysis/trace/index";
 import type { RowRef, ZoneView } from "#core/model/index";
 import {
   findRoutersByName,
@@ -19,7 +20,6 @@ import type { Steps } from "#core/util/steps";
 import { memoizeSteps, runSteps } from "#core/util/steps";
 import type { RoutingDomain } from "#deployment/domains/routing-domains";
 import { findRoutingDomain } from "#deployment/domains/routing-domains";
-import { omitObservedFaults } from "#deployment/gateways/observed-faults";
 import { walkLinkedSwitches } from "#deployment/ports/switch-links";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isLoaded, isPeer, withMemoizationInSteps } from "#deployment/state/deployment-state";

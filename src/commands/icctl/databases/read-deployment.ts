@@ -1,13 +1,13 @@
 import type { Command } from "commander";
 import { Option } from "commander";
 import { applyTunnelMutes } from "#analysis/doctor/index";
+import { listObservedFaults } from "#analysis/trace/index";
 import { getReadLimits } from "#commands/shared/databases/connections";
 import type { EndpointOptions } from "#commands/shared/databases/endpoints";
 import { resolveDeploymentEndpoints } from "#commands/shared/databases/endpoints";
 import { collectValues } from "#commands/shared/names";
 import { showProgress } from "#commands/shared/progress";
 import { parseSeconds } from "#commands/shared/seconds";
-import { listObservedFaults } from "#deployment/gateways/observed-faults";
 import type { DeploymentSource, LivenessMode, Need } from "#deployment/reader/index";
 import { needInterconnection, readDeployment } from "#deployment/reader/index";
 import type { DeploymentDumps, DeploymentState } from "#deployment/state/deployment-state";

@@ -1,5 +1,6 @@
 /** Warns about the side effects of the transit ports and gateways that a change adds. */
 
+import { listObservedTunnels } from "#analysis/trace/index";
 import { findActiveGateway, resolvePortGateways } from "#core/model/gateways/gateways";
 import type { ZoneView } from "#core/model/index";
 import { isNeutronRouter, joinKey, listRouterPorts } from "#core/model/index";
@@ -7,7 +8,7 @@ import { findTransitSwitchOfRouterPort } from "#core/model/transit/transit-ports
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import type { Problem } from "#core/util/problem";
 import { summarizeNames } from "#core/util/summarize-names";
-import { findCurrentRecords, listObservedTunnels } from "#deployment/gateways/tunnel-observations";
+import { findCurrentRecords } from "#deployment/gateways/tunnel-observations";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 
 /** @param edited the state after the edits, before the controllers react */

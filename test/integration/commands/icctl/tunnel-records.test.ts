@@ -18,7 +18,7 @@ function formatRecord(state: "up" | "down"): string {
   return `external_ids:${TUNNEL_RECORD_KEY}=${JSON.stringify(text)}`;
 }
 
-test("status, the monitor and a snapshot report a recorded tunnel until it is muted or up again", async () => {
+test("status, the monitor and a snapshot report a recorded tunnel until it is muted, dismissed or up again", async () => {
   const sandbox = await getSandbox();
   const sbctl = (zone: string, ...words: string[]) => sandbox.run("ovn-sbctl", words, zone);
   const planDrain = () => runOvnIc(sandbox, "az", "drain", "az2", "--dry-run");
@@ -60,6 +60,16 @@ test("status, the monitor and a snapshot report a recorded tunnel until it is mu
   const muted = parseJsonOutput((await readStatus("--json")).stdout);
   expect(muted).toMatchObject({ state: "healthy", paths: { broken: 0 }, tunnels: [{ state: "down" }] });
   await runOvnIc(sandbox, "doctor", "unmute", "tunnel-down");
+
+  const nbctl = (...words: string[]) => sandbox.run("ovn-nbctl", words, "az2");
+  const router = (await nbctl("--bare", "--columns=name", "list", "Logical_Router")).trim();
+  await nbctl("--wait=sb", "lr-policy-add", router, "100", "icmp4.type == 0 || icmp6.type == 129", "drop");
+  expect(parseJsonOutput((await readStatus("--json")).stdout)).toMatchObject({
+    tunnels: [{ state: "unknown" }],
+  });
+  await expectEventually(() => monitor.read("ovn_ic_tunnel_recorded"), { "az1-gw1 az2-gw1 dismissed": 1 });
+  await nbctl("--wait=sb", "lr-policy-del", router);
+  await waitForMonitor(failed.status);
 
   await sbctl("az1", "set", "Chassis_Private", "az1-gw1", formatRecord("up"));
   const healthy = { status: 0, stdout: expect.not.stringContaining("tunnel") };

@@ -9,7 +9,7 @@ import { formatTunnelRecord, TUNNEL_RECORD_KEY } from "#core/model/gateways/tunn
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import type { FixtureMutation } from "./cases/mutations.ts";
-import { down, NOW, up } from "./cases/tunnels.ts";
+import { down, dropReplies, NOW, up } from "./cases/tunnels.ts";
 import { DeploymentFixture } from "./deployment-fixture.ts";
 import { buildTenantFixture } from "./tenant-fixture.ts";
 
@@ -131,6 +131,55 @@ const ROWS: readonly FaultRow[] = [
     isolated: ["gw1", "gw2"],
     faultAt: null,
     blamed: ["az1 az2"],
+  },
+  {
+    name: "two zones, a dropped probe",
+    layout: TWO_ZONES,
+    mutate: dropReplies(),
+    unanswered: ["gw1>gw2"],
+    faultAt: null,
+    blamed: [],
+  },
+  {
+    name: "two zones, a dropped probe, one watcher",
+    layout: TWO_ZONES,
+    mutate: dropReplies(),
+    watchers: ["gw1"],
+    unanswered: ["gw1>gw2"],
+    faultAt: null,
+    blamed: [],
+  },
+  {
+    name: "two zones, a dropped probe and a cut",
+    layout: TWO_ZONES,
+    mutate: dropReplies(),
+    unanswered: cut("gw1>gw2"),
+    faultAt: null,
+    blamed: ["az1 az2"],
+  },
+  {
+    name: "two zones, a dropped probe whose sender is dead",
+    layout: TWO_ZONES,
+    mutate: dropReplies(),
+    dead: "gw1",
+    faultAt: "az1",
+    blamed: ["az1"],
+  },
+  {
+    name: "two zones, a dropped probe whose receiver is dead, which no probe can show",
+    layout: TWO_ZONES,
+    mutate: dropReplies(),
+    dead: "gw2",
+    faultAt: "az2",
+    blamed: [],
+  },
+  {
+    name: "two zones, a dropped probe whose receiver is without power",
+    layout: TWO_ZONES,
+    mutate: dropReplies(),
+    withoutPower: "az2",
+    faultAt: "az2",
+    blamed: ["az2"],
   },
   {
     name: "two against one, a firewall in front of the two",

@@ -15,6 +15,7 @@ import type { PathGroup } from "#analysis/paths/paths";
 import { isFaultCause, listEndZones } from "#analysis/paths/paths";
 import { mayWork } from "#analysis/paths/total-loss";
 import { analyzeReachability } from "#analysis/reachability/index";
+import { omitObservedFaults } from "#analysis/trace/index";
 import { createCutOffId, getFaultId } from "#core/model/diagnostics/faults";
 import type { DecidingRow } from "#core/model/index";
 import { groupByKeys, routerRef } from "#core/model/index";
@@ -22,7 +23,6 @@ import { formatCountedNoun } from "#core/util/counted-noun";
 import { selectDistinct } from "#core/util/group-by";
 import type { Severity } from "#core/util/severity";
 import { formatNameList } from "#core/util/summarize-names";
-import { omitObservedFaults } from "#deployment/gateways/observed-faults";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 
 export const pathLost = defineCheck({

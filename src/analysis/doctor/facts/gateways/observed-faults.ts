@@ -2,6 +2,7 @@
 
 import type { Finding } from "#analysis/fixes/finding";
 import { getChassisHost, inspectionFix } from "#analysis/fixes/fixes";
+import { listObservedFaults } from "#analysis/trace/index";
 import type { ObservedFault } from "#core/model/gateways/observed-fault";
 import type { TunnelCause } from "#core/model/gateways/tunnel-record";
 import type { RowRef } from "#core/model/index";
@@ -10,7 +11,6 @@ import { groupByKeys } from "#core/util/group-by";
 import type { Fix } from "#core/util/problem";
 import { suggestArgv } from "#core/util/suggested-commands";
 import { formatNameList, MAX_LISTED_NAMES } from "#core/util/summarize-names";
-import { listObservedFaults } from "#deployment/gateways/observed-faults";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 
 const SHOW_SETTINGS = ["ovs-vsctl", "get", "Open_vSwitch", ".", "external_ids"];

@@ -14,12 +14,12 @@ import type { LossGrade } from "#analysis/paths/paths";
 import { PATH_VERDICTS } from "#analysis/paths/paths";
 import { countAllPaths, countByGrade } from "#analysis/paths/summary";
 import { getShownState, HEALTH_STATES, SHOWN_STATES } from "#analysis/status/status";
+import { listObservedTunnels } from "#analysis/trace/index";
 import type { BoundedMetrics } from "#commands/shared/metrics/bounded-metrics";
 import { countByState } from "#commands/shared/metrics/bounded-metrics";
 import type { Exporter } from "#commands/shared/metrics/exporter";
 import type { ComponentLiveness } from "#core/connection/component-liveness";
 import { groupByKeys } from "#core/util/group-by";
-import { listObservedTunnels } from "#deployment/gateways/tunnel-observations";
 import { listPeerZones, listUnavailableDatabases } from "#deployment/state/deployment-state";
 
 /** The name and help text of each metric. The manual page is also generated from these entries. */
@@ -29,7 +29,7 @@ export const MONITOR_METRICS = {
   ovn_ic_fault:
     "1 for each cause of a failed or degraded state, by kind (zone, tenant or ic), az or tenant, state, code, check and check_group. For a fault of a component, finding is its identity. If either end of a tunnel can be at fault, az lists the zones, separated by commas.",
   ovn_ic_tunnel_recorded:
-    "1 for each direction of a tunnel (gateway, remote_gateway) whose state, up or down, a current record of gateway ping --watch shows.",
+    "1 for each direction of a tunnel (gateway, remote_gateway) whose state, up or down, a current record of gateway ping --watch shows. Also 1 with the state dismissed if the configuration drops the unanswered probes of that direction.",
   ovn_ic_peer: "1 for each zone (az) that is not configured, even while IC-SB shows that it has failed.",
   ovn_ic_component_state:
     "1 for the current state of each controller, northd and gateway (az, component, chassis): working, not-working or unknown.",
@@ -91,11 +91,16 @@ export function createMonitorExporter(read: () => MonitorReport): Exporter<keyof
       series.gauge("ovn_ic_tunnel_recorded", ["gateway", "remote_gateway", "state"], () =>
         countByLabels(
           listObservedTunnels(read().deployment)
-            .filter(({ state }) => state !== "unknown")
-            .flatMap(({ gateways: [near, far], state }) => [
+            .flatMap(({ gateways: [near, far], state, dismissed }) => [
               { gateway: near, remote_gateway: far, state },
               { gateway: far, remote_gateway: near, state },
-            ]),
+              ...dismissed.map(({ reporter, gateway }) => ({
+                gateway: reporter.name,
+                remote_gateway: gateway,
+                state: "dismissed",
+              })),
+            ])
+            .filter(({ state }) => state !== "unknown"),
         ),
       );
       series.gauge("ovn_ic_analysis_timestamp_seconds", [], () => [

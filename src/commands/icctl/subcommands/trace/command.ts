@@ -1,7 +1,7 @@
 import { Command, InvalidArgumentError } from "commander";
 import type { TraceService } from "#analysis/routing/packet";
 import type { TraceResult } from "#analysis/trace/index";
-import { findTraceEndpoints, traceTraffic } from "#analysis/trace/index";
+import { findTraceEndpoints, listObservedTunnels, traceTraffic } from "#analysis/trace/index";
 import type { DeploymentOptions } from "#commands/icctl/databases/read-deployment";
 import {
   addDeploymentOptions,
@@ -25,7 +25,7 @@ import {
 import { toTimeoutMs } from "#commands/shared/seconds";
 import { isOnPortNetwork } from "#core/model/routing/next-hops";
 import { parseAddress } from "#core/net/prefix";
-import { areAllTested, listObservedTunnels } from "#deployment/gateways/tunnel-observations";
+import { areAllTested } from "#deployment/gateways/tunnel-observations";
 import { createNameAnnotator } from "#deployment/names/neutron-names";
 import type { Need } from "#deployment/reader/index";
 import { EVERYTHING, needInterconnection } from "#deployment/reader/index";

@@ -3,6 +3,7 @@
 import type { RecordedTunnel, TunnelCause, TunnelRecord } from "#core/model/gateways/tunnel-record";
 import { formatTunnelRecord, TUNNEL_RECORD_KEY } from "#core/model/gateways/tunnel-record";
 import { DUMP_TIME } from "../deployment-fixture.ts";
+import { getTenantNames } from "../tenant-fixture.ts";
 import type { CheckCase, FixtureMutation } from "./mutations.ts";
 
 export const NOW = Date.parse(DUMP_TIME);
@@ -24,6 +25,20 @@ export function record(
   const text = formatTunnelRecord({ time: NOW, tunnels, bfd: { sessions: 0, up: 0 }, ...changes });
   const row = { name, external_ids: { [TUNNEL_RECORD_KEY]: text } };
   return (fixture) => fixture.add(name === "gw2" ? "az2.sb" : "az1.sb", "Chassis_Private", row);
+}
+
+/** Adds a policy to a tenant's router in az2. */
+export function dropByPolicy(match: string, tenant = 1): FixtureMutation {
+  const _uuid = `policy${tenant}`;
+  return (fixture) =>
+    fixture
+      .add("az2.nb", "Logical_Router_Policy", { _uuid, priority: 1, action: "drop", match })
+      .set("az2.nb", "Logical_Router", getTenantNames(tenant, 2).router, { policies: [_uuid] });
+}
+
+/** Drops the ICMP packets from a tenant's transit address in az2: its replies, but not the probes that gw2 injects. */
+export function dropReplies(tenant = 1): FixtureMutation {
+  return dropByPolicy("icmp4 && ip4.src == 169.254.100.2", tenant);
 }
 
 export const TUNNEL_CASES: readonly CheckCase[] = [
