@@ -62,6 +62,8 @@ export interface Finding extends Omit<Problem, "code"> {
   readonly paths?: BrokenPaths;
   /** Set for the loss of paths that worked earlier. The finding then keeps its own severity. */
   readonly grade?: ReportedGrade;
+  /** See `DoctorFinding.otherCauses`. */
+  readonly otherCauses?: readonly string[];
   /** A route that the finding is about. A suggested `route explain` command gets its prefix and its transit switch. */
   readonly example?: Diagnostic | undefined;
   /** The faults that the finding reports. It is listed with the paths that stop at one of them, or at its effect. */

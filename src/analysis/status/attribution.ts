@@ -17,6 +17,7 @@ import {
   listTransits,
   preferPrivate,
 } from "#deployment/domains/tenant-transits";
+import { listZoneTransitPorts } from "#deployment/ports/resolved-ports";
 import { isDomainTable } from "#deployment/scope/scoped-database";
 import { listSelectedMembers } from "#deployment/scope/select-domains";
 import { getTenantSelection } from "#deployment/scope/selected-tenants";
@@ -31,6 +32,7 @@ import { findIntendedSwitch } from "../fixes/former-switches.ts";
 import type { PathGroup } from "../paths/paths.ts";
 import { countByVerdict } from "../paths/summary.ts";
 import { analyzeReachability, countAssertions, evaluateAssertions } from "../reachability/index.ts";
+import { listObservedFaults, listObservedTunnels } from "../trace/index.ts";
 
 /** A finding, with the routing domains that its rows belong to, and the zone that can repair it. */
 export interface AttributedFinding extends Pick<DoctorFinding, "zone" | "suspectZones"> {
@@ -42,6 +44,10 @@ export interface AttributedFinding extends Pick<DoctorFinding, "zone" | "suspect
   readonly tenants: readonly TagTenant[];
   /** False if the finding counts against `zone`. */
   readonly isTenantFault: boolean;
+  /** The transit datapaths that use the failed tunnel or gateway, whether or not their paths are known to be broken. */
+  readonly dependents: readonly string[];
+  /** Whether the finding concerns only `transits` and `dependents`, and leaves the other tenants' states unchanged. */
+  readonly isConfined: boolean;
 }
 
 /**
@@ -64,14 +70,21 @@ export function attributeFindings(
     const isCauseShared = outage !== undefined || (root !== finding && isSharedFault(deployment, root));
     const transits = listFindingTransits(deployment, finding);
     const { zone, suspectZones } = isCauseShared && !isOwnShared ? root : finding;
+    const domains = listFindingDomains(deployment, finding);
+    const dependents = listDependents(deployment, finding);
+    // A controller or ovn-northd serves all tenants, even if only the rows of one show that it has stopped.
+    const isOfDaemon = finding.faults?.some((id) => isFaultOfKind(id, "behind"));
+    const isOfRows = !isOfDaemon && domains.length > 0 && transits.length > 0;
     return {
       finding,
-      domains: listFindingDomains(deployment, finding),
+      domains,
       transits,
       tenants: transits.flatMap((transit) => listFindingTenants(deployment, finding, transit)),
       isTenantFault: hasSeveralTenants && !isOwnShared && !isCauseShared,
       zone,
       ...(suspectZones && { suspectZones }),
+      isConfined: hasSeveralTenants && (dependents !== null || isOfRows),
+      dependents: dependents ?? [],
     };
   });
 }
@@ -116,6 +129,27 @@ function listFindingTransits(deployment: DeploymentState, { zone, rows, paths }:
     return near.some((name) => named.has(name)) ? [] : preferPrivate(deployment, near);
   });
   return [...new Set([...named, ...implied])];
+}
+
+/**
+ * Lists the transit datapaths that use the tunnels or the gateway whose failure a finding reports. Returns null for
+ * any other finding.
+ */
+function listDependents(
+  deployment: DeploymentState,
+  { faults = [], rows, zone }: DoctorFinding,
+): string[] | null {
+  if (!faults.some((id) => isFaultOfKind(id, "tunnel-down") || isFaultOfKind(id, "gateway-not-working")))
+    return null;
+  const own = listObservedFaults(deployment).filter(({ id }) => faults.includes(id));
+  const pairs = new Set(own.flatMap(({ tunnels }) => tunnels.map(String)));
+  if (pairs.size > 0)
+    return listObservedTunnels(deployment).flatMap(({ gateways, transits }) =>
+      pairs.has(String(gateways)) ? transits : [],
+    );
+  const state = deployment.zones.get(zone);
+  const ports = state === undefined ? [] : listZoneTransitPorts(deployment, state);
+  return ports.flatMap(({ active, transit }) => (rows.some(({ name }) => name === active) ? transit : []));
 }
 
 /** Returns an empty list if no row belongs to a tenant of the switch, so that the finding concerns all tenants. */

@@ -49,6 +49,7 @@ import {
   groupByCause,
   listFixesWithTrace,
 } from "../doctor/index.ts";
+import { listFindingZones } from "../doctor/model/doctor-finding.ts";
 import { BASELINE_OPTIONS } from "../doctor/run/run-checks.ts";
 import { countPaths } from "../paths/paths.ts";
 import type { LossCounts, PathCounts } from "../paths/summary.ts";
@@ -102,6 +103,8 @@ export interface ZoneStatus extends Health {
   readonly mode: ZoneMode;
   /** Set if the zone is healthy, but a fault in another zone or in the IC databases breaks its paths. */
   readonly isAffected?: true;
+  /** Set if the zone has failed or is unknown only for some tenants, as with a failed tunnel. The others keep their states. */
+  readonly isConfined?: true;
   /** Set if the zone is a peer whose controller did not respond to `--probe`, and is not known to have failed. */
   readonly isSilent?: true;
   /** The value is null if the zone's databases were not read. */
@@ -289,21 +292,26 @@ export function deriveStatus(
       return [tag === undefined ? transit : formatTenant({ transit, tag })];
     },
   );
-  const zones = [...deployment.zones.values()].map((zone) =>
-    markIfAffected(
-      deriveZoneStatus(deployment, zone, getFindings(zone.name), gaps.get(undefined) ?? []),
-      breaking.get(zone.name) ?? [],
-    ),
-  );
+  const zones = [...deployment.zones.values()].map((zone): ZoneStatus => {
+    const assess = (own: DoctorFinding[]) =>
+      deriveZoneStatus(deployment, zone, own, gaps.get(undefined) ?? []);
+    const status = markIfAffected(assess(getFindings(zone.name)), breaking.get(zone.name) ?? []);
+    const zoneWide = (byZone.get(zone.name) ?? []).flatMap((own) => (own.isConfined ? [] : own.finding));
+    return isDoubtful(status) && !isDoubtful(assess(zoneWide)) ? { ...status, isConfined: true } : status;
+  });
   const byDomain = groupByKeys(attributed, ({ domains }) => domains);
   const byTransit = groupByKeys(attributed, (finding) =>
     finding.transits.filter((name) => !finding.tenants.some(({ transit }) => transit === name)),
   );
   const byTag = groupByKeys(attributed, (finding) => finding.tenants.map(formatTenant));
+  const byDependent = groupByKeys(attributed, ({ finding, dependents }) =>
+    getFindingState(finding) === "failed" ? dependents : [],
+  );
   const faultyTags = attributed.flatMap((finding) => finding.tenants);
   const tenants = listRoutingDomains(deployment).flatMap((domain) => {
-    const shared = { zones, ic: icHealth, used: listUsedZones(domain) };
+    const domainStatus = { zones, ic: icHealth, used: listUsedZones(domain) };
     return listTenants(domain).flatMap(({ kind, name }): TenantStatus[] => {
+      const shared = { ...domainStatus, outages: byDependent.get(name) ?? [] };
       const findings = (kind === "router" ? byDomain.get(domain) : byTransit.get(name)) ?? [];
       const ownGaps = gaps.get(name) ?? [];
       const tags = kind === "transit-switch" ? listShownTags(deployment, name, faultyTags) : [];
@@ -498,8 +506,8 @@ function assessSilentPeer({ name, liveness: { controller } }: ZoneState): Health
  * @internal Checks whether the state of a zone or of the IC databases makes that of their tenants `unknown`. The
  * findings of a failed component do not name every domain that it affects.
  */
-export function isDoubtful({ state }: Pick<Health, "state">): boolean {
-  return state === "failed" || state === "unknown";
+export function isDoubtful({ state, isConfined }: Pick<ZoneStatus, "state" | "isConfined">): boolean {
+  return !isConfined && (state === "failed" || state === "unknown");
 }
 
 /** @internal Lists the zones on which the state of a domain depends. */
@@ -526,6 +534,8 @@ interface SharedStatus {
   readonly ic: Health;
   /** The zones of the tenant's routing domain. */
   readonly used: readonly string[];
+  /** The failures of the tunnels and gateways that the tenant uses. */
+  readonly outages: readonly AttributedFinding[];
 }
 
 /** Lists the transit datapaths of a domain, or its first router if it has none. */
@@ -545,11 +555,14 @@ function deriveTenantHealth(
   deployment: DeploymentState,
   findings: readonly AttributedFinding[],
   gaps: DoctorReport["skipped"],
-  { zones, ic, used }: SharedStatus,
+  { zones, ic, used, outages }: SharedStatus,
 ): Omit<TenantStatus, "kind" | "name"> {
   const doubts = [
     ...zones
-      .filter((zoneStatus) => isDoubtful(zoneStatus) && used.includes(zoneStatus.zone))
+      .filter(
+        (zoneStatus) => isDoubtful(zoneStatus) || outages.flatMap(listFindingZones).includes(zoneStatus.zone),
+      )
+      .filter(({ zone }) => used.includes(zone))
       .map(
         ({ zone, state }) =>
           `zone ${zone} ${state === "failed" ? "has failed" : "could not be fully checked"}`,

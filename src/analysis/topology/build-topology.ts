@@ -37,6 +37,7 @@ import type {
   TransitDatapath,
   TransitRoute,
 } from "./model.ts";
+import { indexTransitStates } from "./model.ts";
 import { buildTransitRoutes } from "./routes.ts";
 import { buildTenants } from "./tenants.ts";
 import { buildTransits } from "./transits.ts";
@@ -62,6 +63,7 @@ export function assembleTopology(
   const faults = new Map(
     listTenantFaults(status).map(({ kind, name, state, text }) => [`${kind} ${name}`, { state, text }]),
   );
+  const tenants = buildTenants(deployment, status);
   const transits = buildTransits(deployment, findingIndex).map((transit) => {
     const fault = faults.get(`transit-${transit.kind} ${transit.name}`);
     return fault === undefined ? transit : { ...transit, fault };
@@ -83,8 +85,8 @@ export function assembleTopology(
     violatedAssertions: listViolatedAssertions(ungrouped),
     ...(status.ic.impact && { impact: status.ic.impact }),
     nextSteps: listNextSteps(judged),
-    ...arrangeTopology(zones, transits),
-    tenants: buildTenants(deployment, status),
+    ...arrangeTopology(zones, transits, indexTransitStates(tenants)),
+    tenants,
     ruleChains,
     routes: routes.toSorted(byPrefix),
     destinations: buildDestinations(paths),
@@ -163,11 +165,12 @@ function byPrefix(left: TransitRoute, right: TransitRoute): number {
 
 /**
  * Sorts zones, transit switches and transit routers by name, and then reorders them so that connected
- * elements are next to each other. Transit datapaths with a fault of their own come first.
+ * elements are next to each other. Transit datapaths with a worse state come first.
  */
 function arrangeTopology(
   zones: readonly TopologyZone[],
   transits: readonly TransitDatapath[],
+  getState: ReturnType<typeof indexTransitStates>,
 ): Pick<Topology, "zones" | "transits"> {
   const columns = zones.toSorted(byName);
   const rows = transits.toSorted(byName);
@@ -178,11 +181,11 @@ function arrangeTopology(
     ),
   );
   const order = orderMatrix(rows.length, columns.length, marks);
-  const getRank = (position: number) => HEALTH_STATES.indexOf(rows[position]?.fault?.state ?? "healthy");
+  const ranks = rows.map((transit) => HEALTH_STATES.indexOf(getState(transit)));
   return {
     zones: order.columns.flatMap((position) => columns[position] ?? []),
     transits: order.rows
-      .toSorted((left, right) => getRank(left) - getRank(right))
+      .toSorted((left, right) => (ranks[left] ?? 0) - (ranks[right] ?? 0))
       .flatMap((position) => {
         const transit = rows[position];
         return transit === undefined

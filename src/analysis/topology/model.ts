@@ -228,3 +228,10 @@ export interface ActivityEntry {
 export function describePortRouter({ name, router, neutronName }: TopologyPort): string {
   return neutronName ? `${router} (${neutronName})` : (router ?? name);
 }
+
+/** Returns a lookup for the state of a transit datapath. A new one is unknown until the monitor has evaluated it. */
+export function indexTransitStates(tenants: readonly TopologyTenant[]) {
+  const states = new Map(tenants.map(({ kind, name, verdict }) => [`${kind} ${name}`, verdict.state]));
+  return ({ kind, name }: Pick<TransitDatapath, "kind" | "name">): HealthState =>
+    states.get(`${kind} ${name}`) ?? "unknown";
+}

@@ -26,6 +26,7 @@ export function renderTransitTable(index: TopologyIndex): HTMLElement {
         renderFindingsBadge(index, transit),
       ],
     },
+    { title: "State", cell: (transit) => renderState(index.getTransitState(transit)) },
     { title: "Zones", kind: "number", cell: ({ ports }) => new Set(ports.map(({ zone }) => zone)).size },
     {
       title: "Unbound",
@@ -36,24 +37,12 @@ export function renderTransitTable(index: TopologyIndex): HTMLElement {
   ]);
 }
 
-/** Lists the transit switches and routers that have a fault of their own. Returns null for an empty list. */
-export function renderTransitFaultTable({ topology }: TopologyIndex): HTMLElement | null {
-  const rows = topology.transits.flatMap((transit) =>
-    transit.fault === undefined ? [] : { transit, ...transit.fault },
-  );
-  if (rows.length === 0) return null;
-  return renderHtmlTable("Transit switches with a fault", rows, [
-    { title: "Name", cell: ({ transit }) => renderLink(getTransitLocation(transit), transit.name) },
-    { title: "State", cell: ({ state }) => [icon(HEALTH_ICONS[state]), ` ${state}`] },
-    { title: "Details", cell: ({ text }) => text },
-  ]);
+/** Omits the cause, which the summary has. */
+function renderState(state: TopologyZone["state"]) {
+  return [icon(HEALTH_ICONS[state]), ` ${state}`];
 }
 
 export function renderZoneTable(index: TopologyIndex): HTMLElement {
-  const renderState = ({ state, steps }: TopologyZone) => {
-    const reason = state === "healthy" ? undefined : steps.find((step) => step.state === state)?.text;
-    return [icon(HEALTH_ICONS[state]), ` ${reason ?? state}`];
-  };
   return renderHtmlTable("Zones", index.topology.zones, [
     {
       title: "Name",
@@ -63,7 +52,7 @@ export function renderZoneTable(index: TopologyIndex): HTMLElement {
       ],
     },
     { title: "Ports", kind: "number", cell: ({ name }) => index.getPorts(name).length },
-    { title: "State", cell: renderState },
+    { title: "State", cell: ({ state }) => renderState(state) },
     {
       title: "Gateways",
       cell: (zone) =>

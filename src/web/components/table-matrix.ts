@@ -75,6 +75,7 @@ function renderZoneHeader(index: TopologyIndex, zone: TopologyZone): HTMLElement
 
 function renderTransitRow(index: TopologyIndex, transit: TransitDatapath, palette: Palette): HTMLElement {
   const { name, kind } = transit;
+  const state = index.getTransitState(transit);
   const matrixCells = buildMatrixRow(index, transit);
   const [first, last] = [matrixCells[0]?.column ?? -1, matrixCells.at(-1)?.column ?? -1];
   const cells = index.topology.zones.map(() => h("td"));
@@ -86,6 +87,7 @@ function renderTransitRow(index: TopologyIndex, transit: TransitDatapath, palett
   const head = h(
     "th",
     { scope: "row" },
+    h("span", { class: "state", title: state }, icon(HEALTH_ICONS[state], state)),
     renderLink(getTransitLocation(transit), name),
     renderFindingsBadge(index, transit),
     kind === "router" ? h("small", {}, "transit router") : null,

@@ -101,12 +101,11 @@ export function layoutScene(
   const transits = [...new Set(all.map((attached) => attached.transit))];
   const widths = measureCards(all, options);
   const card = Math.min(Math.max(widths.card, limits.minCard), limits.maxCard);
-  const getState = ({ kind, name }: AttachedPort["transit"]) =>
-    index.findTenant(kind, name)?.verdict.state ?? "unknown";
-  const getLabel = (datapath: AttachedPort["transit"]) =>
-    getState(datapath) === "healthy" ? datapath.name : `${datapath.name} (${getState(datapath)})`;
   const transit = Math.min(
-    Math.max(limits.minTransit, ...transits.map((datapath) => measure("transit", getLabel(datapath)))),
+    Math.max(
+      limits.minTransit,
+      ...transits.map((datapath) => measure("transit", index.labelTransit(datapath))),
+    ),
     limits.maxTransit,
   );
   const sides = second.length === 0 ? 1 : 2;
@@ -125,8 +124,8 @@ export function layoutScene(
   const nodes = transits.map(
     (datapath, i): SceneBox => ({
       id: `t${i}`,
-      kind: getState(datapath) === "failed" ? "failed-transit" : "transit",
-      label: getLabel(datapath),
+      kind: index.getTransitState(datapath) === "failed" ? "failed-transit" : "transit",
+      label: index.labelTransit(datapath),
       x: card + gap + transit / 2,
       y: top + i * pitch,
       width: transit,

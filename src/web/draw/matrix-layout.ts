@@ -46,7 +46,11 @@ export function computeMatrixLayout(
   { font: family }: Palette,
   availableWidth: number,
 ): MatrixLayout {
-  const { zones, transits } = index.topology;
+  const { zones } = index.topology;
+  const transits = index.topology.transits.map((transit) => ({
+    ...transit,
+    name: index.labelTransit(transit),
+  }));
   const scale = Number.parseFloat(getComputedStyle(document.documentElement).fontSize) / 15;
   const size = 13 * scale;
   // Measure each label in a bold font, because a label becomes bold when it is highlighted.

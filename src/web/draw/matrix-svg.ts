@@ -24,7 +24,7 @@ export function renderMatrixSvg(index: TopologyIndex, palette: Palette): SVGSVGE
     const name = s(
       "text",
       { x: HEADER_SIZE_PX - 10, y: y + FONT_SIZE_PX / 3, "text-anchor": "end", ...style },
-      short(transit.name),
+      short(index.labelTransit(transit)),
     );
     return [name, ...renderTransitRow(index, transit, y, palette)];
   });

@@ -10,7 +10,7 @@ import type {
   TransitDatapath,
   TransitRoute,
 } from "#analysis/topology/model";
-import { describePortRouter } from "#analysis/topology/model";
+import { describePortRouter, indexTransitStates } from "#analysis/topology/model";
 import { networkKey } from "#core/net/prefix";
 import { groupByKeys } from "#core/util/group-by";
 import type { ViewLocation } from "./view-location.ts";
@@ -35,6 +35,7 @@ export class TopologyIndex {
   readonly ports: ReadonlyMap<string, AttachedPort>;
   readonly #byZone: ReadonlyMap<string, readonly AttachedPort[]>;
   readonly #routesByPort: ReadonlyMap<string, readonly TransitRoute[]>;
+  readonly getTransitState: ReturnType<typeof indexTransitStates>;
   readonly #tagTenantsByPort: ReadonlyMap<string, readonly TopologyTenant[]>;
   #routesByNetwork: ReadonlyMap<string, readonly TransitRoute[]> | null = null;
 
@@ -48,6 +49,7 @@ export class TopologyIndex {
     this.ports = new Map(attached.map((entry) => [entry.port.name, entry]));
     this.#byZone = groupByKeys(attached, ({ port }) => [port.zone]);
     this.#routesByPort = groupByKeys(routes, ({ port }) => [port ?? ""]);
+    this.getTransitState = indexTransitStates(tenants);
     this.#tagTenantsByPort = groupByKeys(tenants, ({ ports }) => ports ?? []);
   }
 
@@ -70,6 +72,12 @@ export class TopologyIndex {
 
   findTenant(kind: TopologyTenant["kind"], name: string): TopologyTenant | undefined {
     return this.topology.tenants.find((tenant) => tenant.kind === kind && tenant.name === name);
+  }
+
+  /** Returns a label for a drawing, such as "ts1 (failed)". A healthy transit datapath has only its name. */
+  labelTransit(transit: TransitDatapath): string {
+    const state = this.getTransitState(transit);
+    return state === "healthy" ? transit.name : `${transit.name} (${state})`;
   }
 
   /** Returns the name of the tenant by tag that a route belongs to, or else that of its transit switch. */

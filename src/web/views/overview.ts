@@ -1,11 +1,7 @@
 import { renderLink } from "../components/link.ts";
 import { renderComponentOverview } from "../components/liveness.ts";
 import { renderMatrixLegend } from "../components/matrix-legend.ts";
-import {
-  renderTransitFaultTable,
-  renderTransitTable,
-  renderZoneTable,
-} from "../components/overview-tables.ts";
+import { renderTransitTable, renderZoneTable } from "../components/overview-tables.ts";
 import { renderReachabilityMatrix } from "../components/reachability.ts";
 import { renderSummary } from "../components/summary.ts";
 import { TableMatrix } from "../components/table-matrix.ts";
@@ -62,7 +58,6 @@ export function buildOverview(index: TopologyIndex): WebView {
     summary: renderSummary(index, index.topology),
     diagram,
     sections: [
-      renderTransitFaultTable(index),
       renderReachabilityMatrix(index.topology),
       zones.length === 0 ? null : renderComponentOverview(zones),
       // Screen readers cannot read a canvas, so also provide the data as tables. A matrix that is rendered as

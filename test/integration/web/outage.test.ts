@@ -72,6 +72,12 @@ function listOnScreen(elements: Locator): Promise<string[]> {
 
 const listSummary = (page: Page) => listOnScreen(page.locator("h1, .summary h2, .cause p"));
 
+/** Lists the transit switches that the overview marks with a state. */
+function listSwitches(page: Page, state: string): Promise<string[]> {
+  const has = page.getByRole("img", { name: state, exact: true });
+  return page.locator(".matrix tbody th", { has }).getByRole("link").allTextContents();
+}
+
 async function openZone(page: Page, zone: string): Promise<void> {
   await page.locator(".matrix").getByRole("link", { name: zone, exact: true }).click();
   await page.getByText("Availability zone", { exact: true }).waitFor();
@@ -136,9 +142,25 @@ test("a tenant's fault and a violated assertion are on the first screen, and the
   expect(await listOnScreen(page.locator(".next-step code"))).toContain(`ovn-nbctl ${enable}`);
   const rows = await listOnScreen(page.locator(".matrix tbody th a"));
   expect(rows.slice(0, 2)).toEqual(["ts-t27", "ts-t29"]);
+  expect(await listSwitches(page, "failed")).toEqual(["ts-t27", "ts-t29"]);
+  expect(await listSwitches(page, "healthy")).toHaveLength(TENANTS - 2);
+  expect((await page.locator("main").innerText()).match(/lrp-vpc-t27-ts-t27 is disabled/g)).toHaveLength(1);
   await openZone(page, "az2");
   expect(await listSummary(page)).toEqual(expected);
   expect(await page.locator("h1").textContent()).toContain("az2");
+});
+
+test("a gateway that has lost its ports marks only its own switches as failed", async () => {
+  const sandbox = await getTenants();
+  const own = listNumbers(TENANTS).filter((n) => n % 2 === 1);
+  await changeForTest(sandbox, "ovn-sbctl", {
+    zone: "az1",
+    commands: own.map((n) => `lsp-unbind cr-lrp-vpc-t${n}-ts-t${n}`),
+    undo: own.map((n) => `lsp-bind cr-lrp-vpc-t${n}-ts-t${n} az1-gw1`),
+  });
+  const { page } = await openPage(sandbox, /^az1 has failed; 30 paths are broken/);
+  expect((await listSwitches(page, "failed")).sort()).toEqual(own.map((n) => `ts-t${n}`).sort());
+  expect(await listSwitches(page, "healthy")).toHaveLength(TENANTS - own.length);
 });
 
 test("a tenant's page has its own state, paths and routes, and blocked paths precede reachable ones", async () => {
@@ -186,6 +208,7 @@ test("a matrix that is too large for a table shows 20 switches next to the summa
   });
   const { page } = await openPage(sandbox, ZONE_OUTAGE);
   expect(await listSummary(page)).toContain("Next step");
+  expect(await page.getByRole("row", { name: /^ts-t1 .*failed/ }).count()).toBe(1);
   // The canvas describes the cell under the pointer.
   const { x = 0, y = 0, width = 0 } = (await page.locator(".canvas-matrix").boundingBox()) ?? {};
   const cells = new Set<string | null>();

@@ -204,9 +204,7 @@ test.each(["", "#/switch/backbone", "#/route/10.6.16.0%2F24"])(
         return { text: text.textContent, left, right, top: top + 2, bottom: bottom - 2 };
       }),
     );
-    // The overview is a matrix, whose labels have no state.
-    const transit = hash === "" ? "backbone" : "backbone (failed)";
-    expect(boxes.map(({ text }) => text)).toEqual(expect.arrayContaining(["ams1", transit]));
+    expect(boxes.map(({ text }) => text)).toEqual(expect.arrayContaining(["ams1", "backbone (failed)"]));
     const overlaps = boxes.flatMap((box, i) =>
       boxes
         .slice(i + 1)
@@ -330,6 +328,8 @@ test("uses the canvas matrix on a phone, with keyboard navigation", async () => 
   await expect(page.getByRole("status").textContent()).resolves.toMatch(/^\w+ (?:on|is not on) \w+/);
   for (let i = 0; i < 5; i++) await page.keyboard.press("ArrowDown");
   for (let i = 0; i < 5; i++) await page.keyboard.press("ArrowRight");
+  // Only the first switch has a port in every zone.
+  for (let i = 0; i < 4; i++) await page.keyboard.press("ArrowUp");
   await page.keyboard.press("Enter");
   await page.getByText("Router", { exact: true }).first().waitFor();
 });

@@ -37,6 +37,8 @@ export interface DoctorFinding extends Problem {
   readonly paths?: BrokenPaths;
   /** The extent of the loss, if the finding reports paths that worked earlier (IC0655). */
   readonly grade?: LossGrade;
+  /** The other changed rows that can explain a loss. `text` has only their number, and `doctor -v` lists them. */
+  readonly otherCauses?: readonly string[];
   /** The faults that the finding reports. Absent if no other analysis refers to them. */
   readonly faults?: readonly FaultId[];
   /**

@@ -46,7 +46,7 @@ export interface LostPaths extends PathLoss {
 
 /** The health of some or all routing domains. It does not refer to the rows from which it was computed. */
 export interface HealthSummary {
-  readonly zones: readonly Pick<ZoneStatus, "zone" | "state" | "code" | "isAffected">[];
+  readonly zones: readonly Pick<ZoneStatus, "zone" | "state" | "code" | "isAffected" | "isConfined">[];
   /** Whether the IC databases have an error or were not read. */
   readonly isIcDoubtful: boolean;
   /** All transit datapaths and tenants by tag, and the detached routers that have a fault. */
@@ -116,11 +116,12 @@ export function* summarizeHealth(
     return domain === null ? [] : listUsedZones(domain);
   };
   return {
-    zones: zones.filter(isKnown).map(({ zone, state, code, isAffected }) => ({
+    zones: zones.filter(isKnown).map(({ zone, state, code, isAffected, isConfined }) => ({
       zone,
       state,
       ...(code && { code }),
       ...(isAffected && { isAffected }),
+      ...(isConfined && { isConfined }),
     })),
     isIcDoubtful: isDoubtful(ic),
     tenants: [...transits, ...detachedRouters]
@@ -256,14 +257,18 @@ export function mergeHealth(parts: readonly HealthSummary[]): HealthSummary {
   );
   // Derive the unknown tenants again from the merged zones. The failure of a zone may be visible in only one
   // part, for example as a change that ovn-northd does not apply.
-  const doubtfulZones = new Set(zones.filter(isDoubtful).map(({ zone }) => zone));
+  const doubtfulZones = new Set(
+    parts.flatMap((part) => part.zones.filter(isDoubtful)).map(({ zone }) => zone),
+  );
   const isIcDoubtful = parts.some((part) => part.isIcDoubtful);
   const becomesUnknown = (tenant: TenantSummary) =>
     tenant.state !== "failed" &&
     tenant.cause !== "tenant" &&
     (isIcDoubtful || tenant.zones.some((zone) => doubtfulZones.has(zone)));
   return {
-    zones,
+    zones: zones.map(({ isConfined, ...status }) =>
+      isConfined && !doubtfulZones.has(status.zone) ? { ...status, isConfined } : status,
+    ),
     isIcDoubtful,
     tenants: merge(
       ({ tenants }) => tenants,

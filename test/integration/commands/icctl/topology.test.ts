@@ -76,7 +76,11 @@ describe("six zones on five transit switches", () => {
   it("filters by zone or routing domain and rejects unknown names", async () => {
     const { stdout } = await runTopologyFromSnapshot("--zone", "fra1", "--switch", "payments,voice");
     // The routers connect all five switches to one routing domain, and fra1 is attached to three of them.
-    expect(stdout.match(/^\w+$/gm)).toEqual(["storage", "backbone", "payments"]);
+    expect(stdout.match(/^\w+ {2}\w+$/gm)).toEqual([
+      "backbone  FAILED",
+      "storage  unknown",
+      "payments  unknown",
+    ]);
     expect(await runTopologyFromSnapshot("--zone", "rom1")).toMatchObject({
       status: 1,
       stdout: "",

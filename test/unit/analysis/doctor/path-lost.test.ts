@@ -912,7 +912,8 @@ test("a loss that two changed rows can explain lists both, and has no undo", () 
   expect(listUndos(now)).toEqual([]);
   expect(findLosses(now).findings).toMatchObject([
     {
-      text: expect.stringMatching(/lr2-ts1 was changed.*other possible causes: .*lr2-ls1 was changed in az2/),
+      text: expect.stringMatching(/lr2-ts1 was changed.*; 1 other possible cause/),
+      otherCauses: [expect.stringMatching(/lr2-ls1 was changed in az2/)],
     },
   ]);
 });
@@ -930,7 +931,10 @@ test("a new ECMP route to a new VM that has not started lists both rows, and has
     .set("az2.nb", "Logical_Router", "lr2", { static_routes: ["10.0.1.1/24", "172.16.1.0/24", "new"] });
   expect(listUndos(now, withRoutedNetwork())).toEqual([]);
   expect(findLosses(now, withRoutedNetwork()).findings).toMatchObject([
-    { text: expect.stringMatching(/vm3 was added.*Static_Route 172.16.1.0\/24.* was added/) },
+    {
+      text: expect.stringMatching(/vm3 was added/),
+      otherCauses: [expect.stringMatching(/Static_Route 172.16.1.0\/24.* was added/)],
+    },
   ]);
 });
 

@@ -58,9 +58,16 @@ test("objects that differ only in their kind or zone are not merged", () => {
 });
 
 const FAILED_ZONE: Part = { zones: [{ zone: "az1", state: "failed" }] };
+const CONFINED_FAILURE: Part = { zones: [{ zone: "az1", state: "failed", isConfined: true }] };
+
+test("a zone's failure is no longer confined if another shard cannot check the zone", () => {
+  const zones = merge(CONFINED_FAILURE, { zones: [{ zone: "az1", state: "unknown" }] }).zones;
+  expect(merge({ tenants: [TENANT] }, { zones }).tenants).toMatchObject([{ state: "unknown" }]);
+});
 
 test.each<[Partial<Tenant>, Part, string]>([
   [{}, FAILED_ZONE, "unknown"],
+  [{}, CONFINED_FAILURE, "healthy"],
   [{}, { isIcDoubtful: true }, "unknown"],
   [{}, { zones: [{ zone: "az1", state: "degraded" }] }, "healthy"],
   [{ zones: ["az2"] }, FAILED_ZONE, "healthy"],

@@ -22,7 +22,6 @@ import { groupByKeys, routerRef } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { selectDistinct } from "#core/util/group-by";
 import type { Severity } from "#core/util/severity";
-import { formatNameList } from "#core/util/summarize-names";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 
 export const pathLost = defineCheck({
@@ -155,7 +154,9 @@ function toFinding(
   const location = zone === null || zone === (cause.zone ?? zone) ? "" : ` in ${zone}`;
   const reasons = [
     ...(changed ? [changed.text + location + (values && ` (${values})`)] : []),
-    ...(changed?.alternatives ? [`other possible causes: ${formatNameList(changed.alternatives)}`] : []),
+    ...(changed?.alternatives
+      ? [formatCountedNoun(changed.alternatives.length, "other possible cause")]
+      : []),
     ...(changed && cause.cause === "no-path" ? [] : [describeCause(cause)]),
   ];
   // A path that has disappeared has no obstacle. Its remaining ports link it to the findings of other checks.
@@ -184,6 +185,7 @@ function toFinding(
     [USED_ATTACHMENTS]: sets.flatMap(({ attachments }) => attachments),
     paths,
     ...(causedBy.length > 0 && { causedBy }),
+    ...(changed?.alternatives && { otherCauses: changed.alternatives }),
     fix: [
       ...(cause.trace ? [traceFix(cause.trace)] : []),
       ...(undo.length > 0 ? [undoFix(zone, undo)] : inspection),

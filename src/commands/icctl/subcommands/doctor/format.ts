@@ -227,6 +227,9 @@ function formatFindings(
     .slice(0, maxItems)
     .flatMap((finding) => [
       palette.wrap(shorten(formatFindingText(finding)), 2),
+      ...(Number.isFinite(maxItems) ? [] : (finding.otherCauses ?? [])).map((text) =>
+        palette.wrap(`other possible cause: ${toPrintable(text)}`, 2),
+      ),
       ...describeOccurrences(finding, maxItems).map((line) => palette.wrap(shorten(line), 2)),
       ...(finding.paths === undefined ? [] : [palette.wrap(describeBrokenPaths(finding.paths, finding), 2)]),
       ...(finding.since === undefined ? [] : [describeOnset(finding.since)]),

@@ -1,6 +1,7 @@
 import type { Topology, TopologyPort, TransitDatapath } from "#analysis/topology/index";
 import { describeActiveGateway, describeStandbyGateways, NO_ACTIVE_GATEWAY } from "#analysis/topology/index";
-import { describePortRouter } from "#analysis/topology/model";
+import type { HealthState } from "#analysis/topology/model";
+import { describePortRouter, indexTransitStates } from "#analysis/topology/model";
 import { describePeers, describeUnavailableIc } from "#commands/icctl/format/coverage";
 import type { SelectionOptions } from "#commands/icctl/format/selection";
 import { formatFollowUp } from "#commands/icctl/format/selection";
@@ -27,6 +28,7 @@ export function renderTree(
   const transits = verbose ? topology.transits : selectTransits(topology);
   const omitted = topology.transits.length - transits.length;
   const routes = countRoutesByPort(topology);
+  const getState = indexTransitStates(topology.tenants);
   const rows = transits.map(({ ports }) =>
     ports.map((port) => formatPortCells(port, routes.get(port.name) ?? 0, findings)),
   );
@@ -42,7 +44,7 @@ export function renderTree(
         .join("  ");
       return `${palette.dim(n === all.length - 1 ? "└─" : "├─")} ${line.trimEnd()}`;
     });
-    return [formatTransitHeader(transit, palette), ...branches].join("\n");
+    return [formatTransitHeader(transit, getState(transit), palette), ...branches].join("\n");
   });
   const joined = new Set(topology.transits.flatMap(({ ports }) => ports.map(({ zone }) => zone)));
   const hasAllPorts = describeUnavailableIc(topology.unavailable) === null;
@@ -60,13 +62,14 @@ export function renderTree(
   return `${parts.join("\n\n")}\n`;
 }
 
-/** Selects the trees that fit on a screen. Those with a fault of their own come first, then those with findings. */
-function selectTransits({ transits, findings }: Topology): readonly TransitDatapath[] {
+/** Selects the trees that fit on a screen. Those that have failed or have a fault of their own come first, then those with findings. */
+function selectTransits({ transits, tenants, findings }: Topology): readonly TransitDatapath[] {
   if (transits.length <= MAX_TREES) return transits;
+  const getState = indexTransitStates(tenants);
   const hasFindings = (element: Pick<TransitDatapath, "findings">) =>
     element.findings.some((index) => findings[index]?.severity !== "note");
   const getRank = (transit: TransitDatapath) => {
-    if (transit.fault !== undefined) return 0;
+    if (getState(transit) === "failed" || transit.fault !== undefined) return 0;
     return [transit, ...transit.ports].some(hasFindings) ? 1 : 2;
   };
   const sorted = transits.toSorted((a, b) => getRank(a) - getRank(b));
@@ -86,15 +89,17 @@ function formatSummary({ zones, transits, routes, unavailable }: Topology): stri
 }
 
 function formatTransitHeader(
-  { kind, name, ports, fault }: TransitDatapath,
+  { kind, name, ports }: TransitDatapath,
+  state: HealthState,
   palette: TerminalPalette,
 ): string {
   const details = [
     ...(kind === "router" ? ["transit router"] : []),
     ...(ports.length === 0 ? ["no ports"] : []),
   ];
-  const state = fault?.state === "failed" ? palette.failed("FAILED") : fault && palette.warning(fault.state);
-  const heading = palette.heading(toPrintable(name)) + (state === undefined ? "" : `  ${state}`);
+  const label = state === "failed" ? palette.failed("FAILED") : palette.warning(state);
+  const heading =
+    palette.heading(toPrintable(name)) + (state === "healthy" || state === "peer" ? "" : `  ${label}`);
   return details.length === 0 ? heading : `${heading}  ${palette.dim(details.join(", "))}`;
 }
 

@@ -38,6 +38,16 @@ function diagnose({ dumps }: DeploymentFixture, verbose = false): string {
 
 const NOTE = "Not tested: the underlay (use -v).\n";
 
+test.each([false, true])(
+  "the other possible causes of a finding are listed only if verbose (%s)",
+  (verbose) => {
+    const findings = [{ ...FINDING, otherCauses: ["lr2-ls1 was changed"] }];
+    const report = { findings, checks: [], skipped: [], peers: [], paths: null };
+    const text = formatDiagnosis(report, { status: HEALTHY, verbose }, PLAIN_PALETTE);
+    expect(text.includes("lr2-ls1 was changed")).toBe(verbose);
+  },
+);
+
 test("a healthy deployment gets the verdict and the note about the underlay", () => {
   expect(format([])).toBe(`No errors or warnings.\n\n${NOTE}`);
 });
