@@ -169,6 +169,8 @@ export interface DeploymentStatus {
   readonly tunnels?: readonly {
     readonly gateways: readonly [string, string];
     readonly state: "up" | "down" | "unknown";
+    /** Set if a missing reply was ignored, because the configuration drops the probes. */
+    readonly dropsProbes?: true;
   }[];
   /** The databases that could not be read. */
   readonly unavailable: readonly UnavailableDatabase[];
@@ -232,7 +234,11 @@ export function selectShownStatus(
     transits: selectTransitStatuses(deployment, status.transits),
     tunnels: listObservedTunnels(deployment)
       .filter(({ ends }) => ends.some(({ zone }) => isShown(zone.name)))
-      .map(({ gateways, state }) => ({ gateways, state })),
+      .map(({ gateways, state, dismissed }) => ({
+        gateways,
+        state,
+        ...(dismissed.length > 0 && { dropsProbes: true as const }),
+      })),
     unavailable: status.unavailable.filter(({ zone }) => zone === null || isShown(zone)),
   };
   const state = getWorstState(shown);
@@ -304,9 +310,7 @@ export function deriveStatus(
     finding.transits.filter((name) => !finding.tenants.some(({ transit }) => transit === name)),
   );
   const byTag = groupByKeys(attributed, (finding) => finding.tenants.map(formatTenant));
-  const byDependent = groupByKeys(attributed, ({ finding, dependents }) =>
-    getFindingState(finding) === "failed" ? dependents : [],
-  );
+  const byDependent = groupByKeys(attributed, ({ dependents }) => dependents);
   const faultyTags = attributed.flatMap((finding) => finding.tenants);
   const tenants = listRoutingDomains(deployment).flatMap((domain) => {
     const domainStatus = { zones, ic: icHealth, used: listUsedZones(domain) };
@@ -534,7 +538,7 @@ interface SharedStatus {
   readonly ic: Health;
   /** The zones of the tenant's routing domain. */
   readonly used: readonly string[];
-  /** The failures of the tunnels and gateways that the tenant uses. */
+  /** The faults of the tunnels and gateways that the tenant uses. */
   readonly outages: readonly AttributedFinding[];
 }
 
@@ -557,11 +561,12 @@ function deriveTenantHealth(
   gaps: DoctorReport["skipped"],
   { zones, ic, used, outages }: SharedStatus,
 ): Omit<TenantStatus, "kind" | "name"> {
+  const listOutages = (state: HealthState) =>
+    outages.filter(({ finding }) => getFindingState(finding) === state);
+  const failedZones = listOutages("failed").flatMap(listFindingZones);
   const doubts = [
     ...zones
-      .filter(
-        (zoneStatus) => isDoubtful(zoneStatus) || outages.flatMap(listFindingZones).includes(zoneStatus.zone),
-      )
+      .filter((zoneStatus) => isDoubtful(zoneStatus) || failedZones.includes(zoneStatus.zone))
       .filter(({ zone }) => used.includes(zone))
       .map(
         ({ zone, state }) =>
@@ -579,6 +584,7 @@ function deriveTenantHealth(
   ]);
   const inherited = findWorst([
     ...findings.filter(({ isTenantFault }) => !isTenantFault).map(({ finding }) => toHealth(finding)),
+    ...listOutages("degraded").map(({ finding }) => toHealth(finding)),
     ...doubts.map(unknown),
   ]);
   let health: Omit<TenantStatus, "kind" | "name"> = {

@@ -203,6 +203,10 @@ function describeZones({ zones }: DeploymentStatus, isSelected: boolean): Clause
       const ends = suspects.length === 2 ? suspects.join(" and ") : formatNameList(suspects);
       return createSentence(topic, `the connection between ${ends} ${selectPhrase(phrases, [first])}`);
     }
+    if (own.every(({ suspectZones }) => suspectZones !== undefined)) {
+      const ends = formatNameList([...new Set(own.flatMap(({ suspectZones = [] }) => suspectZones))].sort());
+      return createSentence(topic, `several connections between ${ends} ${selectPhrase(phrases, own)}`);
+    }
     if (own.length === zones.length && own.length > 1)
       return createSentence(topic, describeAllZones(phrases, own));
     const phrase = selectPhrase(phrases, own);

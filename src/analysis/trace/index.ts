@@ -40,7 +40,7 @@ export { traceTraffic } from "./trace-traffic.ts";
 // The gateways' records, without the entries whose probes the configuration drops.
 
 export {
-  keepDismissedEntries,
+  inheritTunnelResults,
   listObservedFaults,
   listObservedTunnels,
   omitObservedFaults,

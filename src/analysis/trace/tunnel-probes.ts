@@ -7,7 +7,7 @@ import { toHostPrefix } from "#core/net/prefix";
 import type { ActiveGateway } from "#deployment/gateways/tunnel-observations";
 import { resolveZoneTransitPorts } from "#deployment/ports/resolved-ports";
 import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
-import { isLoaded, withMemoization } from "#deployment/state/deployment-state";
+import { isLoaded, lacksTransits, withMemoization } from "#deployment/state/deployment-state";
 import type { TraceState } from "./state/trace-state.ts";
 import { traceFrom, traceReply } from "./walk.ts";
 
@@ -17,9 +17,7 @@ import { traceFrom, traceReply } from "./walk.ts";
  */
 export function dropsAllProbes(deployment: DeploymentState, from: ActiveGateway, to: ActiveGateway): boolean {
   const { zone } = from;
-  const { Transit_Switch: switches, Transit_Router: routers } = deployment.ic.icNb;
-  const isPartial = (deployment.scope?.transitCount ?? 0) > switches.size + routers.size;
-  if (isPartial || !isLoaded(zone) || !isLoaded(to.zone)) return false;
+  if (lacksTransits(deployment) || !isLoaded(zone) || !isLoaded(to.zone)) return false;
   return withMemoization(deployment, () => {
     let hasProbe = false;
     for (const { row, start } of listProbes(deployment, zone, from.name, to.name)) {

@@ -6,7 +6,11 @@
 import type { ObservedFault } from "#core/model/gateways/observed-fault";
 import { groupByKeys, joinKey, memoizeByIdentity } from "#core/model/index";
 import { deriveObservedFaults } from "#deployment/gateways/observed-faults";
-import { findCurrentRecords, observeTunnels } from "#deployment/gateways/tunnel-observations";
+import {
+  findCurrentRecords,
+  listActiveGateways,
+  observeTunnels,
+} from "#deployment/gateways/tunnel-observations";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { dropsAllProbes } from "./tunnel-probes.ts";
 
@@ -25,13 +29,23 @@ function listDismissedEntries(deployment: DeploymentState) {
   return listObservedTunnels(deployment).flatMap(({ dismissed }) => dismissed);
 }
 
-/** Returns a state whose selections of routing domains dismiss the same entries, although they have fewer ports. */
-export function keepDismissedEntries(deployment: DeploymentState): DeploymentState {
-  const keys = listDismissedEntries(deployment).map(({ reporter, gateway }) =>
-    joinKey(reporter.name, gateway),
+/**
+ * Returns a selection of routing domains whose tunnels are judged as in the whole interconnection. The selection alone
+ * lacks evidence, such as the probes and the working tunnels of the other tenants.
+ */
+export function inheritTunnelResults(selection: DeploymentState, whole: DeploymentState): DeploymentState {
+  if (findCurrentRecords(whole).size === 0) return selection;
+  const dismissedEntries = new Set(
+    listDismissedEntries(whole).map(({ reporter, gateway }) => joinKey(reporter.name, gateway)),
   );
-  if (keys.length === 0) return deployment;
-  return new DeploymentState({ ...deployment.dumps, dismissedEntries: new Set(keys) }, deployment.rows);
+  const used = new Set([
+    ...listActiveGateways(selection).map(({ name }) => name),
+    ...observeTunnels(selection, () => false).map(({ gateways }) => joinKey(...gateways)),
+  ]);
+  const observedFaults = listObservedFaults(whole).filter(({ gateways, tunnels }) =>
+    (tunnels.length === 0 ? gateways : tunnels.map((pair) => joinKey(...pair))).some((key) => used.has(key)),
+  );
+  return new DeploymentState({ ...selection.dumps, dismissedEntries, observedFaults }, selection.rows);
 }
 
 /** Lists the faults that the current records show, including the muted ones. */

@@ -146,7 +146,7 @@ function toFault(
       : `the tunnel ${subject} ${isDown ? "is down" : "drops large packets"}`;
   if (!suspect) text += ` (zones ${formatNameList([...new Set(ends.map(({ zone }) => zone.name))].sort())})`;
   else if (tunnels.every(({ evidence }) => evidence === isLastRecordedUp))
-    text += `; ${suspect.name} has recorded no failure, so that gateway or one of the two watchers may have stopped`;
+    text += `; only the other end has recorded a failure, so ${suspect.name} or one of the two watchers may have stopped`;
   const causedBy = failed.map(({ zone, name }) => createFaultId("gateway-not-working", zone.name, name));
   const zone = suspect?.zone.name ?? null;
   return {

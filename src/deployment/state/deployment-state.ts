@@ -44,8 +44,13 @@ export interface DeploymentDumps {
   readonly downGateways?: readonly ZoneComponent[];
   /** @internal Replaces the faults that the records in the rows show. See `listObservedFaults`. */
   readonly observedFaults?: readonly ObservedFault[] | undefined;
-  /** @internal Set by `keepDismissedEntries`. */
+  /** @internal Set by `inheritTunnelResults`. */
   readonly dismissedEntries?: ReadonlySet<string>;
+}
+
+/** @internal Checks whether a state's scope omits some transit switches or routers. */
+export function lacksTransits({ scope, ic: { icNb } }: DeploymentState): boolean {
+  return (scope?.transitCount ?? 0) > icNb.Transit_Switch.size + icNb.Transit_Router.size;
 }
 
 /** One availability zone of a `DeploymentState`. `kind` determines how much of the zone is available. */

@@ -9,7 +9,7 @@ import type { PathGroup } from "#analysis/paths/paths";
 import { countByGrade, countByVerdict } from "#analysis/paths/summary";
 import { countAssertions } from "#analysis/reachability/index";
 import { attributeFindings, omitOtherTenants, selectTransitStatuses } from "#analysis/status/attribution";
-import { keepDismissedEntries } from "#analysis/trace/index";
+import { inheritTunnelResults, listObservedFaults } from "#analysis/trace/index";
 import { groupByKeys } from "#core/util/group-by";
 import { selectDomains } from "#deployment/scope/select-domains";
 import { getTenantSelection } from "#deployment/scope/selected-tenants";
@@ -38,16 +38,20 @@ export function buildMonitorDiagnosis(
   { deployment: whole, health, mutes, isComplete }: MonitorReport,
   selector: DomainSelector | null = null,
 ): MutedDiagnosis {
-  const deployment = selector === null ? whole : selectDomains(keepDismissedEntries(whole), selector);
+  const deployment = selector === null ? whole : inheritTunnelResults(selectDomains(whole, selector), whole);
   const selected = selector && new Set([...(selector.switches ?? []), ...listSeeds(deployment).switches]);
   const isInScope = (transits: readonly string[]) => !selected || transits.some((name) => selected.has(name));
   const isCounted = (paths: Pick<PathGroup, "sources" | "destinations" | "transits">) =>
     isInScope(paths.transits) && !getTenantSelection(deployment)?.excludesPaths(paths);
 
   let findings = [...health.findings, ...health.mutedFindings].sort(compareFindings);
+  const otherFaults = listObservedFaults(whole).filter(
+    (fault) => !listObservedFaults(deployment).includes(fault),
+  );
   if (selector !== null)
     findings = attributeFindings(whole.withOptionalIc(), findings)
       .filter(({ isTenantFault, transits }) => !isTenantFault || isInScope(transits))
+      .filter(({ finding }) => !otherFaults.some(({ id }) => finding.faults?.includes(id)))
       .filter(({ zone }) => deployment.zones.get(zone)?.kind !== "ignored")
       .map(({ finding }) => finding);
   const lost = health.lostPaths.filter(isCounted);

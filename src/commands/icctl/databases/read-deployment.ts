@@ -1,7 +1,7 @@
 import type { Command } from "commander";
 import { Option } from "commander";
 import { applyTunnelMutes } from "#analysis/doctor/index";
-import { listObservedFaults } from "#analysis/trace/index";
+import { inheritTunnelResults, listObservedFaults } from "#analysis/trace/index";
 import { getReadLimits } from "#commands/shared/databases/connections";
 import type { EndpointOptions } from "#commands/shared/databases/endpoints";
 import { resolveDeploymentEndpoints } from "#commands/shared/databases/endpoints";
@@ -11,6 +11,7 @@ import { parseSeconds } from "#commands/shared/seconds";
 import type { DeploymentSource, LivenessMode, Need } from "#deployment/reader/index";
 import { needInterconnection, readDeployment } from "#deployment/reader/index";
 import type { DeploymentDumps, DeploymentState } from "#deployment/state/deployment-state";
+import { lacksTransits } from "#deployment/state/deployment-state";
 import { IncrementalLoader } from "#deployment/state/incremental-loader";
 import { setUpV8 } from "#platform/v8-tuning";
 import { readDumpFiles } from "../files/dump-files.ts";
@@ -82,7 +83,11 @@ export async function readSelected(
   if ("endpoints" in source) setCtlTargets(source.endpoints, deployment);
   showProgress("Analyzing the deployment");
   if (listObservedFaults(deployment).length === 0) return deployment;
-  return applyTunnelMutes(deployment, readMutes(getMuteFilePath(options.config, process.env)));
+  // The other tenants' tunnels and probes are evidence too.
+  const judged = lacksTransits(deployment)
+    ? inheritTunnelResults(deployment, await readSelected(options, needInterconnection(), deployment.dumps))
+    : deployment;
+  return applyTunnelMutes(judged, readMutes(getMuteFilePath(options.config, process.env)));
 }
 
 /**

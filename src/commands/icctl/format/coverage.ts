@@ -116,12 +116,18 @@ export function summarizeUntested({
     ...(components.length > 0 ? [formatCountedNoun(components.length, "component")] : []),
     ...others,
   ];
-  const names = tunnels.filter(({ state }) => state === "unknown").map(({ gateways }) => gateways.join("/"));
-  const untested =
-    verbose && names.length > 1 ? [`tunnels ${names.join(", ")}`] : summarizeNames("tunnel", names);
+  const describeTunnels = (isDropped: boolean, advice: string) => {
+    const names = tunnels
+      .filter(({ state, dropsProbes = false }) => state === "unknown" && dropsProbes === isDropped)
+      .map(({ gateways }) => gateways.join("/"));
+    const lists =
+      verbose && names.length > 1 ? [`tunnels ${names.join(", ")}`] : summarizeNames("tunnel", names);
+    return lists.map((list) => `${list} (${advice})`);
+  };
   const clauses = [
     ...(parts.length > 0 ? [`${parts.join(", ")} (use -v)`] : []),
-    ...untested.map((list) => `${list} (run ${suggestCommand("gateway", "ping", "--watch")})`),
+    ...describeTunnels(false, `run ${suggestCommand("gateway", "ping", "--watch")}`),
+    ...describeTunnels(true, "a policy, an ACL or a disabled port drops the probes"),
   ];
   return clauses.length === 0 ? [] : [toPrintable(`Not tested: ${clauses.join(", ")}.`)];
 }

@@ -10,6 +10,8 @@ import { createTempDirectory, runOvnIc } from "#test/harness/programs/ic-daemon"
 import { expectEventually } from "#test/harness/wait";
 
 const getSandbox = shareTenants({ tenants: 1 });
+/** The tenants t1 and t3 use the same tunnel. */
+const getThreeTenants = shareTenants({ tenants: 3 });
 
 function formatRecord(state: "up" | "down"): string {
   const time = Date.now();
@@ -65,8 +67,9 @@ test("status, the monitor and a snapshot report a recorded tunnel until it is mu
   const router = (await nbctl("--bare", "--columns=name", "list", "Logical_Router")).trim();
   await nbctl("--wait=sb", "lr-policy-add", router, "100", "icmp4.type == 0 || icmp6.type == 129", "drop");
   expect(parseJsonOutput((await readStatus("--json")).stdout)).toMatchObject({
-    tunnels: [{ state: "unknown" }],
+    tunnels: [{ state: "unknown", dropsProbes: true }],
   });
+  expect((await readStatus()).stdout).not.toContain("--watch");
   await expectEventually(() => monitor.read("ovn_ic_tunnel_recorded"), { "az1-gw1 az2-gw1 dismissed": 1 });
   await nbctl("--wait=sb", "lr-policy-del", router);
   await waitForMonitor(failed.status);
@@ -76,4 +79,19 @@ test("status, the monitor and a snapshot report a recorded tunnel until it is mu
   expect(await readStatus()).toMatchObject(healthy);
   await waitForMonitor(healthy.status);
   expect(await readStatus(fromMonitor)).toMatchObject(healthy);
+});
+
+test("status --switch dismisses a missing reply only if the probes of the other tenant are dropped too", async () => {
+  const sandbox = await getThreeTenants();
+  const record = ["name=az1-gw1", "nb_cfg=1000", formatRecord("down")];
+  await sandbox.run("ovn-sbctl", ["create", "Chassis_Private", ...record], "az1");
+  const nbctl = (...words: string[]) => sandbox.run("ovn-nbctl", ["--wait=sb", ...words], "az2");
+  const readTunnels = async () =>
+    parseJsonOutput((await runOvnIc(sandbox, "status", "--switch=ts-t1", "--json")).stdout);
+  const dropReplies = (router: string) =>
+    nbctl("lr-policy-add", router, "100", "icmp4.type == 0 || icmp6.type == 129", "drop");
+  await dropReplies("vpc-t1");
+  expect(await readTunnels()).toMatchObject({ tunnels: [{ state: "down" }] });
+  await dropReplies("vpc-t3");
+  expect(await readTunnels()).toMatchObject({ tunnels: [{ state: "unknown", dropsProbes: true }] });
 });

@@ -30,6 +30,11 @@ test.each<[string, string[], FixtureMutation]>([
     },
   ],
   [
+    "a tunnel that drops large packets",
+    ["healthy", "degraded", "degraded"],
+    record("gw2", [up("gw1"), { ...up("gw3"), dropsLargePackets: true }]),
+  ],
+  [
     "a gateway that reaches no hypervisor",
     ["unknown", "healthy", "healthy"],
     record("gw1", [up("gw2")], { bfd: { sessions: 2, up: 0 } }),
