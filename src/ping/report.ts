@@ -31,9 +31,23 @@ export interface PingReport {
   readonly verdict: PingDiagnosis["verdict"];
   readonly paths: readonly PingResult[];
   readonly untestedZones: PingContext["untestedZones"];
+  /** The other tunnel addresses of the paths' remote gateways. ovn-controller can select one when it restarts. */
+  readonly untestedAddresses: readonly Pick<TunnelPort, "chassis" | "remoteIp">[];
   /** The other ends of this gateway's BFD sessions that are not up. */
   readonly downBfdSessions: readonly Pick<TunnelPort, "chassis" | "remoteIp">[];
   readonly hypervisorSessions: HypervisorSessions;
+}
+
+function listUntestedAddresses({ gateway, measurements }: PingContext): PingReport["untestedAddresses"] {
+  const used = measurements.flatMap(({ tunnel }) => tunnel ?? []);
+  return [...new Set(used.map(({ chassis }) => chassis))].flatMap((chassis) => {
+    // A gateway with several local addresses has several tunnels to each remote address.
+    const listAddresses = (tunnels: readonly TunnelPort[]) =>
+      new Set(tunnels.filter((tunnel) => tunnel.chassis === chassis).map(({ remoteIp }) => remoteIp));
+    const tested = listAddresses(used);
+    const untested = [...listAddresses(gateway.tunnels)].filter((address) => !tested.has(address));
+    return untested.sort().map((remoteIp) => ({ chassis, remoteIp }));
+  });
 }
 
 /** Diagnoses all measurements. */
@@ -71,6 +85,7 @@ export function buildPingReport(context: PingContext, hypervisorSessions: Hyperv
     verdict: isCutOffFromHypervisors(hypervisorSessions) ? "failed" : getWorstVerdict(paths),
     paths,
     untestedZones: context.untestedZones,
+    untestedAddresses: listUntestedAddresses(context),
     downBfdSessions: context.gateway.tunnels
       .filter(({ bfd }) => bfd === "down")
       .map(({ chassis, remoteIp }) => ({ chassis, remoteIp })),

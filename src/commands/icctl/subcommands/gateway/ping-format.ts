@@ -67,13 +67,19 @@ function formatCutOff({ gateway }: PingReport): string {
   return `${lines.map((line) => toPrintable(line)).join("\n")}\n`;
 }
 
-function formatScope({ gateway, paths, untestedZones }: PingReport): string {
+function formatScope({ gateway, paths, untestedZones, untestedAddresses }: PingReport): string {
   const zones = (untestedZones ?? []).map((zone) =>
     toPrintable(`Not tested: zone ${zone} shares no transit switch with the active ports of ${gateway}.`),
+  );
+  const addresses = untestedAddresses.map(({ chassis, remoteIp }) =>
+    toPrintable(
+      `Not tested: address ${remoteIp} of ${chassis}, which ovn-controller may use after a restart.`,
+    ),
   );
   const lacksMtu = paths.some(({ gatewayMtu, pathMtu }) => gatewayMtu === null && pathMtu === undefined);
   return [
     ...zones,
+    ...addresses,
     ...(lacksMtu ? ["Not tested: large packets from ports without gateway_mtu. Use --mtu."] : []),
     `Not tested: routes, policies, NAT and transit routers. Run \`${suggestCommand("doctor")}\`.\n`,
   ].join("\n");

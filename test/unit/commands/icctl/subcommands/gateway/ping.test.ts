@@ -165,6 +165,19 @@ describe("buildPingReport", () => {
     expect(formatPingReport(report, PLAIN_PALETTE)).toMatch(text);
   });
 
+  it("lists each unused address of a tested gateway once, and stays healthy", () => {
+    const unused = { ...TUNNEL, remoteIp: "192.0.2.102" };
+    const tunnels = [
+      ...[TUNNEL, unused].flatMap((tunnel) => [tunnel, { ...tunnel, localIp: "192.0.2.101" }]),
+      { ...TUNNEL, chassis: "hv1", remoteIp: "192.0.2.11" },
+    ];
+    const context = { ...CONTEXT, gateway: { ...CONTEXT.gateway, tunnels } };
+    const report = buildPingReport(context, { sessions: 0, up: 0 });
+    expect(report.verdict).toBe("healthy");
+    expect(report.untestedAddresses).toEqual([{ chassis: "gw2", remoteIp: "192.0.2.102" }]);
+    expect(formatPingReport(report, PLAIN_PALETTE)).toContain("192.0.2.102");
+  });
+
   const unsent = { sent: 0, received: null };
 
   it.each<[string, Partial<PingMeasurement>, string, string]>([
