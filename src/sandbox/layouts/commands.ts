@@ -10,7 +10,9 @@ const CHASSIS_FEATURES = [
   "ovn-ct-lb-related",
   "mac-binding-timestamp",
   "port-up-notif",
+  "fdb-timestamp",
   "ct-next-zone",
+  "ct-label-flush",
   "ct-state-save",
 ];
 

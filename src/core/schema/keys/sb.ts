@@ -17,9 +17,11 @@ export const DATAPATH_TYPE_KEY = chassisConfig.string("datapath-type");
 export const BRIDGE_MAPPINGS_KEY = chassisConfig.string("ovn-bridge-mappings");
 /** A feature that ovn-controller announces in the releases up to 26.03. */
 export const PORT_UP_FEATURE_KEY = chassisConfig.boolean("port-up-notif");
-/** A feature that ovn-controller announces from 25.03. */
-export const CT_NEXT_ZONE_FEATURE_KEY = chassisConfig.boolean("ct-next-zone");
-/** A feature that ovn-controller announces from 25.09. */
+/** A feature that ovn-controller announces from 23.09. */
+export const FDB_TIMESTAMP_FEATURE_KEY = chassisConfig.boolean("fdb-timestamp");
+/** A key that ovn-controller writes from 25.03. Its value depends on the datapath. */
+export const CT_LABEL_FLUSH_FEATURE_KEY = chassisConfig.boolean("ct-label-flush");
+/** A feature that ovn-controller announces from 25.09. It was backported to 24.03, 24.09 and 25.03.1. */
 export const CT_STATE_SAVE_FEATURE_KEY = chassisConfig.boolean("ct-state-save");
 
 const encapOptions = defineColumn<Encap, "options">("options");

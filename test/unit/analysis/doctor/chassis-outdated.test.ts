@@ -12,15 +12,24 @@ const listFindings = ({ dumps }: DeploymentFixture) =>
 
 test.each<[string, string[], number]>([
   ["25.03.0", ["port-up-notif"], 1],
-  ["25.09.0", ["port-up-notif", "ct-next-zone"], 1],
-  ["24.09.2", ["port-up-notif"], 0],
-  ["25.03.2", ["port-up-notif", "ct-next-zone"], 0],
-  ["25.03.90", ["port-up-notif", "ct-next-zone"], 0],
-  ["26.09.0", ["ct-state-save"], 0],
+  ["23.09.0", ["port-up-notif"], 1],
+  ["23.06.3", ["port-up-notif"], 0],
+  ["24.09.2", ["port-up-notif", "fdb-timestamp"], 0],
+  ["25.03.0", ["port-up-notif", "fdb-timestamp", "ct-next-zone", "ct-state-save"], 1],
+  ["25.09.0", ["port-up-notif", "fdb-timestamp", "ct-label-flush"], 1],
+  ["25.03.2", ["port-up-notif", "fdb-timestamp", "ct-label-flush"], 0],
+  ["25.03.90", ["port-up-notif", "fdb-timestamp", "ct-label-flush"], 0],
+  ["26.09.0", ["ct-label-flush", "ct-state-save"], 0],
   ["26.09.0", [], 0],
   ["unknown", ["port-up-notif"], 0],
 ])("ovn-northd %s and a gateway with the features %j give %i findings", (northd, features, count) => {
   expect(listFindings(announceFeatures(northd, features)(new DeploymentFixture()))).toHaveLength(count);
+});
+
+test("a current gateway whose datapath lacks ct-label-flush is not reported", () => {
+  const fixture = announceFeatures("26.03.1", ["fdb-timestamp", "ct-state-save"])(new DeploymentFixture());
+  fixture.set("az1.sb", "Chassis", "gw1", { other_config: { "ct-label-flush": "false" } });
+  expect(listFindings(fixture)).toEqual([]);
 });
 
 test("an old gateway of another zone is not reported", () => {

@@ -3,8 +3,9 @@ import { inspectionFix } from "#analysis/fixes/fixes";
 import { chassisRef } from "#core/model/index";
 import { getNorthdVersion } from "#core/model/releases/releases";
 import {
-  CT_NEXT_ZONE_FEATURE_KEY,
+  CT_LABEL_FLUSH_FEATURE_KEY,
   CT_STATE_SAVE_FEATURE_KEY,
+  FDB_TIMESTAMP_FEATURE_KEY,
   IS_INTERCONN_KEY,
   IS_REMOTE_KEY,
   PORT_UP_FEATURE_KEY,
@@ -14,11 +15,15 @@ import { compareNatural } from "#core/util/natural-order";
 import { summarizeNames } from "#core/util/summarize-names";
 import { hostsInterconnectedVm } from "#deployment/domains/late-hypervisors";
 
-/** Feature keys, newest first, and a version from which every ovn-controller announces each. */
+/**
+ * Sets of feature keys, newest first, and a version from which every ovn-controller writes each set. Only the
+ * presence of a key counts, because a value can depend on the datapath. A backported key is no evidence by itself.
+ */
 const FEATURES = [
-  { key: CT_STATE_SAVE_FEATURE_KEY, since: "25.09.0" },
-  { key: CT_NEXT_ZONE_FEATURE_KEY, since: "25.03.0" },
-  { key: PORT_UP_FEATURE_KEY, since: "22.03.0" },
+  { keys: [CT_LABEL_FLUSH_FEATURE_KEY, CT_STATE_SAVE_FEATURE_KEY], since: "25.09.0" },
+  { keys: [CT_LABEL_FLUSH_FEATURE_KEY], since: "25.03.0" },
+  { keys: [FDB_TIMESTAMP_FEATURE_KEY], since: "23.09.0" },
+  { keys: [PORT_UP_FEATURE_KEY], since: "22.03.0" },
 ];
 
 export const chassisOutdated = defineCheck({
@@ -61,6 +66,6 @@ export const chassisOutdated = defineCheck({
  * release, so it needs only those of its branch.
  */
 function isOlderThan(chassis: Chassis, version: string): boolean {
-  const newest = FEATURES.findIndex(({ key }) => key.get(chassis));
+  const newest = FEATURES.findIndex(({ keys }) => keys.every((key) => key.has(chassis)));
   return newest > 0 && FEATURES.slice(0, newest).some(({ since }) => compareNatural(version, since) >= 0);
 }

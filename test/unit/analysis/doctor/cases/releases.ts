@@ -38,10 +38,10 @@ export const announceFeatures =
 export const RELEASE_CASES: readonly CheckCase[] = [
   {
     code: "IC0111",
-    mutate: announceFeatures("26.03.1", ["port-up-notif", "ct-next-zone"]),
+    mutate: announceFeatures("26.03.1", ["fdb-timestamp", "ct-next-zone", "ct-state-save"]),
     findings: ["IC0111 warning"],
     fix: ["az1: ovn-controller --version"],
-    nearMiss: announceFeatures("26.03.1", ["port-up-notif", "ct-next-zone", "ct-state-save"]),
+    nearMiss: announceFeatures("26.03.1", ["fdb-timestamp", "ct-label-flush", "ct-state-save"]),
   },
   {
     code: "IC0220",
