@@ -131,6 +131,30 @@ const checkTransitRouters: CompatibilityRule = (zone, release, { deployment: { i
   };
 };
 
+/** ovn-northd reports its own version, so the loss is certain. */
+const checkRemoteRouterPorts: CompatibilityRule = ({ name, row }, { version }, { deployment: { ic } }) => {
+  if (row === undefined || version === null || versionHasBehavior(version, "remote-router-ports"))
+    return null;
+  const { portByName, gatewayByName } = ic.icSbIndexes;
+  // An older ovn-ic does not register the port, so its chassis shows the zone.
+  const ports = [...ic.icNb.Transit_Router_Port]
+    .filter(
+      (port) =>
+        (portByName.get(port.name) ?? gatewayByName.get(port.chassis))?.availability_zone === row._uuid,
+    )
+    .map((port) => port.name)
+    .sort();
+  if (ports.length === 0) return null;
+  return {
+    harm: "confirmed",
+    text:
+      `zone ${name} (ovn-northd ${version}) loses all traffic to other zones through its transit router ports ` +
+      `(${formatNameList(ports)}), because they require ovn-northd 25.03 with either controller`,
+    hint: `upgrade ${name} to OVN 25.03 or later, or use a transit switch`,
+    uses: ports,
+  };
+};
+
 const checkLoadBalancerRoutes: CompatibilityRule = (zone, release) => {
   if (!isLoaded(zone)) return null;
   const { name, view } = zone;
@@ -224,6 +248,7 @@ const COMPATIBILITY_TABLE: Readonly<Record<string, CompatibilityRule>> = {
   "router-id": checkRouterIds,
   "ic-sb-schema": checkIcSbSchema,
   "transit-routers": checkTransitRouters,
+  "remote-router-ports": checkRemoteRouterPorts,
   "load-balancer-routes": checkLoadBalancerRoutes,
   "sequence-numbers": checkSequenceNumbers,
   "vxlan-mode-key": checkVxlanModeKey,

@@ -34,6 +34,8 @@ export const NORTHD_BEHAVIORS = {
   },
   /** `NB_Global.options:always_tunnel` makes a switch with a localnet port use tunnels. */
   "always-tunnel": { since: ["24.09.0"], source: "ovn-nb(5), always_tunnel; 26.03.1" },
+  /** A router can have a port in another zone, as a transit router does. */
+  "remote-router-ports": { since: ["25.03.0"], source: "packets on 23.03.1, 24.03 and 25.03.0" },
   /** With `default_acl_drop`, a switch that has a load balancer but no ACL drops IP packets. */
   "default-acl-drop-without-acls": { until: ["23.06.0"], source: "findings/default-acl-drop-balancer.sh" },
   /**

@@ -141,7 +141,10 @@ test("keeps a transit router port with the default name if its chassis is in ano
 test("attach and detach keep another zone's transit router port that has the same default name", async () => {
   const { sandbox, run, succeed, edit } = await startZones({}, { schemas: writeNewestSchemas() });
   await succeed("nbctl tr-add tr1");
-  await succeed("attach az1/ls1 tr1 --router-port=trp-tr1-az2-vpc --address=10.0.1.254/24 --yes");
+  // The installed ovn-northd may be too old for a transit router, but this test sends no packets.
+  await succeed(
+    "attach az1/ls1 tr1 --router-port=trp-tr1-az2-vpc --address=10.0.1.254/24 --yes --allow IC0220:az1/remote-router-ports",
+  );
   const expectPortKept = async () => {
     expect((await run("detach az2/vpc tr1 --dry-run")).stdout).toBe("No changes.\n");
     expect(await run("attach az2/vpc tr1 --gateway=gw2 --dry-run --force")).toMatchObject({

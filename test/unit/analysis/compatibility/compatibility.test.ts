@@ -120,3 +120,27 @@ test("a zone with ovn-northd 23.03 whose routes have lr-id is compatible with 25
     [],
   );
 });
+
+const addTransitRouter = (fixture: DeploymentFixture, chassis: string) =>
+  fixture
+    .add("ic.nb", "Transit_Router_Port", { name: "tr1-a", chassis })
+    .add("ic.nb", "Transit_Router", { name: "tr1", ports: ["tr1-a"] });
+
+test.each([
+  ["24.03.9", "gw1", ["error IC0220:az1/remote-router-ports"]],
+  ["24.03.9", "gw2", []],
+  ["25.03.0", "gw1", []],
+])(
+  "this controller with ovn-northd %s in az1, and a transit router port on %s, give %j",
+  (version, chassis, expected) => {
+    const options = { northd_internal_version: `${version}-20.27.0-70.6` };
+    const fixture = new DeploymentFixture().set("az1.nb", "NB_Global", "az1", { options });
+    expect(diagnose(addTransitRouter(fixture, chassis).dumps)).toEqual(expected);
+  },
+);
+
+test("a transit router port under OVN's controller 24.03 also reports ovn-northd", () => {
+  expect(diagnose(addTransitRouter(runOvn("24.03.9", "26.03.1"), "gw1").dumps)).toContain(
+    "error IC0220:az1/remote-router-ports",
+  );
+});

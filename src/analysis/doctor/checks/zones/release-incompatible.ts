@@ -38,7 +38,8 @@ export const releaseIncompatible = defineCheck({
     find: findReleaseConflicts,
   },
   find(deployment) {
-    const found = findIncompatibilities({ deployment, mix: detectReleaseMix(deployment), listWrites });
+    const mix = detectReleaseMix(deployment);
+    const found = findIncompatibilities({ deployment, mix, listWrites });
     return found.map(({ name, zone, harm, text, hint, fix }) => {
       const state = deployment.zones.get(zone);
       return {
@@ -47,7 +48,8 @@ export const releaseIncompatible = defineCheck({
         text: `${text}; ${hint}`,
         rows: state === undefined ? [] : listZoneRows(state),
         key: [name],
-        faults: harm === "confirmed" ? [createLagId(zone)] : [],
+        // A release explains pending changes only under OVN's controller.
+        faults: harm === "confirmed" && !mix.zones.get(zone)?.runsOwnController ? [createLagId(zone)] : [],
         fix,
       };
     });
