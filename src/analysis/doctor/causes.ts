@@ -12,7 +12,7 @@ import { findPortOutages } from "#deployment/gateways/port-outages";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isUndoFix } from "../fixes/undo.ts";
 import { mergeBrokenPaths } from "./assessment/broken-paths.ts";
-import { mergeLossFixes } from "./assessment/loss-fixes.ts";
+import { createFixCompleter, mergeLossFixes } from "./assessment/loss-fixes.ts";
 import { buildPeerContact } from "./assessment/peer-contact.ts";
 import { getAssertionKind } from "./model/check.ts";
 import type { DoctorFinding } from "./model/doctor-finding.ts";
@@ -95,8 +95,9 @@ export function groupByCause(
 /** @internal Returns one finding for each cause, with the single findings that report the cause instead of an effect. */
 export function listCauses(deployment: DeploymentState, findings: readonly DoctorFinding[]) {
   const findCause = createCauseFinder(deployment, findings);
+  const completeFix = createFixCompleter(findings);
   return listGroups(findings, findCause).map((members) => {
-    const cause = mergeFindings(members, findCause);
+    const cause = completeFix(mergeFindings(members, findCause));
     const reporters = members.filter(
       ({ code, faults }) => code === cause.code || faults?.some((id) => cause.faults?.includes(id)),
     );

@@ -8,6 +8,7 @@ import { suggestCommand } from "#core/util/suggested-commands";
 import { ABSENT_REASON, isAbsentDatabase } from "#deployment/state/database-dump";
 import { nameZone } from "#deployment/state/deployment-state";
 import type { PeerContact } from "../doctor/index.ts";
+import { isMuteFix } from "../fixes/mute.ts";
 import { isUndoFix } from "../fixes/undo.ts";
 import type { DeploymentStatus, Health } from "./status.ts";
 import { HEALTH_STATES, listTenantFaults, listUnavailableIc } from "./status.ts";
@@ -87,7 +88,12 @@ export function listRepairSteps(status: DeploymentStatus, maxSteps = MAX_LISTED)
     .filter(hasStep);
   const limit = Math.min(MAX_LISTED, Math.max(maxSteps, new Set(fixable.map(getCheckKey)).size));
   const kept = new Set(putDistinctFirst(fixable, getCheckKey).slice(0, limit));
-  return fixable.filter((finding) => kept.has(finding)).map(toStep);
+  // A mute repairs nothing, and another step may end the loss.
+  const onlyMutes = ({ fix }: NextStep) => Number(fix.length > 0 && fix.every(isMuteFix));
+  return fixable
+    .filter((finding) => kept.has(finding))
+    .map(toStep)
+    .sort((left, right) => onlyMutes(left) - onlyMutes(right));
 }
 
 type NamedHealth = Health & { readonly zone: string };

@@ -31,6 +31,7 @@ import {
   listUnavailableDatabases,
 } from "#deployment/state/deployment-state";
 import { listSummarizedPaths } from "../doctor/assessment/broken-paths.ts";
+import { createFixCompleter } from "../doctor/assessment/loss-fixes.ts";
 import { describeIcOutage } from "../doctor/facts/zones/zone-liveness.ts";
 import type {
   BaselineOptions,
@@ -262,7 +263,10 @@ export function deriveStatus(
   unscoped = deployment,
 ): DeploymentStatus {
   const { icNb, icSb } = deployment.ic;
-  const faults = findings.filter((finding) => getFindingState(finding) !== "healthy");
+  // Complete the fixes before the findings are divided, because a loss and its port can have different owners.
+  const faults = findings
+    .filter((finding) => getFindingState(finding) !== "healthy")
+    .map(createFixCompleter(findings));
   const attributed = attributeFindings(deployment.withOptionalIc(), faults, unscoped.withOptionalIc());
   const breaking = groupByKeys(attributed, ({ finding, isTenantFault }) =>
     isTenantFault ? [] : (finding.paths?.zones ?? []),

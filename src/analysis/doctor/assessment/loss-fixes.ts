@@ -4,7 +4,7 @@ import type { NbWrite } from "#analysis/fixes/nb-writes";
 import { listNbWrites } from "#analysis/fixes/nb-writes";
 import { isUndoFix } from "#analysis/fixes/undo";
 import type { UsedAttachment } from "#analysis/reachability/index";
-import { selectDistinct } from "#core/util/group-by";
+import { groupByKeys, selectDistinct } from "#core/util/group-by";
 import type { Fix } from "#core/util/problem";
 import type { DoctorFinding } from "../model/doctor-finding.ts";
 
@@ -16,13 +16,7 @@ export interface LossEvidence {
 }
 
 /** Returns the commands of a fault, followed by those undo commands of its losses that have another effect. */
-export function mergeLossFixes(
-  { fix, rows }: DoctorFinding,
-  losses: readonly (DoctorFinding & LossEvidence)[],
-): Fix[] {
-  const attachment = losses
-    .flatMap((loss) => loss[USED_ATTACHMENTS] ?? [])
-    .find(({ ports }) => ports.some(({ uuid }) => uuid === rows[0]?.uuid));
+export function mergeLossFixes({ fix, rows }: DoctorFinding, losses: readonly DoctorFinding[]): Fix[] {
   // An undo names a row by its UUID. The column has only one value that lets traffic pass.
   const isRedundant = ({ record, column }: NbWrite) =>
     column === "enabled" &&
@@ -31,10 +25,23 @@ export function mergeLossFixes(
   const undo = losses
     .flatMap((loss) => loss.fix.filter(isUndoFix))
     .filter(({ argv }) => !listNbWrites(argv).every(isRedundant));
-  return [
-    ...fix.map((command) => (attachment ? fillInNames(command, attachment) : command)),
-    ...selectDistinct(undo, ({ argv }) => argv.join()),
-  ];
+  return [...fix, ...selectDistinct(undo, ({ argv }) => argv.join())];
+}
+
+/**
+ * Returns a function that names the former switch and router in the fix of a port that a lost path used. It searches
+ * all `findings`, because one loss can involve the ports of several zones, each of which has its own finding.
+ */
+export function createFixCompleter(
+  findings: readonly (DoctorFinding & LossEvidence)[],
+): (finding: DoctorFinding) => DoctorFinding {
+  const attachments = findings.flatMap((loss) => loss[USED_ATTACHMENTS] ?? []);
+  const byPort = groupByKeys(attachments, ({ ports }) => ports.map(({ uuid }) => uuid));
+  return (finding) => {
+    const attachment = byPort.get(finding.rows[0]?.uuid ?? "")?.[0];
+    if (attachment === undefined || !finding.fix.some(({ placeholders }) => placeholders)) return finding;
+    return { ...finding, fix: finding.fix.map((command) => fillInNames(command, attachment)) };
+  };
 }
 
 /** Replaces the placeholders for the transit switch and the router of an attachment with their former names. */

@@ -4,12 +4,12 @@ import type { LossCause } from "#analysis/doctor/baseline/comparison";
 import { findCutOffZones, pathLost, reportLosses } from "#analysis/doctor/checks/routes/path-lost";
 import type { DoctorFinding } from "#analysis/doctor/index";
 import { annotateFinding, toDoctorFinding } from "#analysis/doctor/model/doctor-finding";
+import { muteFix } from "#analysis/fixes/mute";
 import { getCauseKey, isFaultCause } from "#analysis/paths/paths";
 import type { FaultId } from "#core/model/diagnostics/faults";
 import { getFaultId } from "#core/model/diagnostics/faults";
 import type { Severity } from "#core/util/severity";
 import type { Steps } from "#core/util/steps";
-import { suggestArgv } from "#core/util/suggested-commands";
 import { createNameAnnotator } from "#deployment/names/neutron-names";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { HealthSummary, LostPaths } from "../shards/health-summary.ts";
@@ -93,8 +93,6 @@ function listLossFindings(
   const annotate = createNameAnnotator(deployment);
   return reportLosses(deployment, shown, { cutOffZones, since: "" }).map((loss) => {
     const finding = annotateFinding(toDoctorFinding(deployment, pathLost, loss), annotate);
-    const argv = suggestArgv("doctor", "mute", "--for=24h", finding.id);
-    const mute = { zone: null, host: "the host of the monitor", argv, condition: "the loss is intended" };
-    return { ...finding, fix: [...finding.fix, mute] };
+    return { ...finding, fix: [...finding.fix, muteFix(finding.id)] };
   });
 }

@@ -1,5 +1,6 @@
 // The results of `status` and `doctor`. Printing them needs no rows, so the monitor can serve them.
 
+import { createFixCompleter } from "#analysis/doctor/assessment/loss-fixes";
 import type { DoctorReport, MutedDiagnosis, MuteState } from "#analysis/doctor/index";
 import { getFindingState, groupByCause } from "#analysis/doctor/index";
 import type { DeploymentDiagnosis } from "#analysis/status/diagnose-deployment";
@@ -95,6 +96,8 @@ export function buildDoctorResults(
 ): DoctorResults {
   const { deployment, mutes } = diagnosed;
   const { report, status } = selectZones(diagnosed, names);
-  const findings = verbose ? report.findings : groupByCause(deployment, report.findings);
+  const findings = verbose
+    ? report.findings.map(createFixCompleter(report.findings))
+    : groupByCause(deployment, report.findings);
   return { status, doctor: { ...toDiagnosis({ ...report, findings }, status), mutes } };
 }

@@ -335,6 +335,7 @@ test("doctor reports an error after a transit switch is deleted, and suggests re
     expect(stdout, command).toContain(
       `--router-port lr1-ts1 az1/lr1 ${command === "ts-add" ? "ts1" : "<SWITCH>"} `,
     );
+    expect(stdout.includes("lrp-del lr1-ts1"), command).toBe(command === "ts-del");
     expect(status, command).toBe(2);
   }
 });

@@ -1,6 +1,6 @@
 // Tests the functions that combine, compare and complete findings.
 import { expect, test } from "vitest";
-import { mergeLossFixes, USED_ATTACHMENTS } from "#analysis/doctor/assessment/loss-fixes";
+import { createFixCompleter, mergeLossFixes, USED_ATTACHMENTS } from "#analysis/doctor/assessment/loss-fixes";
 import { referToPeer } from "#analysis/doctor/assessment/peer-contact";
 import { createPathMatcher } from "#analysis/doctor/confirmation/finding-confirmer";
 import { dryRunZone } from "#analysis/doctor/dry-run/zone-dry-run";
@@ -67,7 +67,7 @@ test.each([
 ])("an attachment that used %s fills in the names only of its own fault", (_, port, router, command) => {
   const fix = [{ zone: "az1", argv: ["attach", "az1/ROUTER", "SWITCH"], placeholders: ["ROUTER", "SWITCH"] }];
   const loss = { ...FINDING, [USED_ATTACHMENTS]: [{ zone: "az1", transit: "ts1", router, ports: [port] }] };
-  expect(format(mergeLossFixes({ ...FINDING, fix }, [loss]))).toEqual([command]);
+  expect(format(createFixCompleter([loss])({ ...FINDING, fix }).fix)).toEqual([command]);
 });
 
 test("a fix that must run in a peer is replaced by a message to that peer", () => {

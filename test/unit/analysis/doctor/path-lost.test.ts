@@ -8,7 +8,7 @@ import { LOSS_GRADES } from "#analysis/paths/paths";
 import { compareReachability } from "#analysis/reachability/index";
 import { LOSS_RULES } from "#analysis/reachability/losses/grader";
 import { diagnoseDeployment } from "#analysis/status/diagnose-deployment";
-import { computeStatus } from "#analysis/status/status";
+import { computeStatus, deriveStatus } from "#analysis/status/status";
 import { selectDomainsInBoth } from "#deployment/scope/select-domains";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { followChange, listLossDisagreements } from "#test/harness/analysis/loss-agreement";
@@ -978,6 +978,23 @@ test.each([
     expect(attach?.argv.slice(-2)).toEqual(["az1/lr1", "ts1"]);
     expect(fixes.filter(({ placeholders }) => placeholders)).toEqual([]);
   }
+});
+
+test("status and doctor name a deleted transit switch in the fix of each zone, and offer to remove the port", () => {
+  const fixture = withoutSwitchPort()
+    .drop("az2.nb", "Logical_Switch_Port", "ts1-az2")
+    .set("az2.nb", "Logical_Switch", "ts1", { ports: ["ts1-az1"] })
+    .drop("ic.nb", "Transit_Switch");
+  const now = toState(fixture);
+  const report = runChecks(now, DOCTOR_CHECKS, { baseline: toState(createDeploymentWithVms()) });
+  const portSteps = deriveStatus(now, report).zones.flatMap(({ steps }) => steps);
+  for (const shown of [groupByCause(now, report.findings), portSteps])
+    expect(
+      shown.filter(({ code }) => code === "IC0414").map(({ fix = [] }) => fix.map(({ argv }) => argv.at(-1))),
+    ).toEqual([
+      ["ts1", "ts1", "lr1-ts1"],
+      ["ts1", "ts1", "lr2-ts1"],
+    ]);
 });
 
 test.each([

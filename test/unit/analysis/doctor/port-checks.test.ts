@@ -406,6 +406,7 @@ itSuggests("IC0414", [
     (f) => addLoosePort(addLoosePort(f), 2),
     /ts-add SWITCH if/,
     /attach .* az1\/lr1 SWITCH if/,
+    /lrp-del \S+ if/,
   ],
 ]);
 

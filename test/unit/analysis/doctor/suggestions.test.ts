@@ -212,7 +212,7 @@ test.each<[title: string, port: string, mutate: FixtureMutation, transitSwitch: 
     mutate(fixture);
     expect(listManualCommands(fixture, "IC0414")).toEqual(
       transitSwitch === null
-        ? ["--may-exist ts-add SWITCH", `attach --router-port ${port} az1/vpc SWITCH`]
+        ? ["--may-exist ts-add SWITCH", `attach --router-port ${port} az1/vpc SWITCH`, `lrp-del ${port}`]
         : [`attach --yes --router-port ${port} az1/vpc ${transitSwitch}`],
     );
   },

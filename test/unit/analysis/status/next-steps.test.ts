@@ -1,5 +1,6 @@
 // Tests which faults get a next step.
 import { expect, test } from "vitest";
+import { muteFix } from "#analysis/fixes/mute";
 import { undoFix } from "#analysis/fixes/undo";
 import { findServerHint, isShortCommand, listNextSteps, listRepairSteps } from "#analysis/status/next-steps";
 import type { DeploymentStatus } from "#analysis/status/status";
@@ -44,6 +45,11 @@ test.each<[string, DeploymentStatus, unknown[]]>([
     "a degraded and a failed zone",
     withZones({ ...fault("IC1"), state: "degraded" }, fault("IC2", 3)),
     ["for az2 (IC2): 3", "for az1 (IC1): 1"],
+  ],
+  [
+    "a loss with only a mute, and a fault with a fix",
+    withZones({ ...fault("IC1"), fix: [muteFix("IC1")] }, fault("IC2")),
+    ["for az2 (IC2): 1", "for az1 (IC1): 1"],
   ],
   ["a long and a short fix", withZones(fault("IC1", 4), fault("IC2")), ["for az2 (IC2): 1"]],
   [

@@ -1,6 +1,7 @@
 import { defineCheck } from "#analysis/doctor/model/check";
-import { attachFix, icNbctlFix } from "#analysis/fixes/fixes";
+import { attachFix, icNbctlFix, nbctlFix } from "#analysis/fixes/fixes";
 import { findFormerSwitch, listDisconnectedGatewayPorts } from "#analysis/fixes/former-switches";
+import { nbCommand } from "#analysis/fixes/nb-writes";
 import { createFaultId } from "#core/model/diagnostics/faults";
 import type { ZoneView } from "#core/model/index";
 import { networkKey, routerPortRef } from "#core/model/index";
@@ -81,7 +82,7 @@ export const zoneWithoutPort = defineCheck({
           (isCutOff ? ", so the router cannot reach other zones" : effect),
         rows: [routerPortRef(port)],
         faults: [createFaultId("no-switch-port", name, port._uuid)],
-        fix: reattachFixes(zone, router, port, transitSwitch),
+        fix: suggestFixes(zone, router, port, transitSwitch),
       };
     }
   },
@@ -118,8 +119,11 @@ function listBindingsInSubnet({ icSb, icNbIndexes }: ZoneView, port: LogicalRout
   );
 }
 
-/** Builds the commands that reattach a port. An unknown switch is a placeholder, and may have to be created first. */
-function reattachFixes(
+/**
+ * Builds the commands that reattach a port. An unknown switch is a placeholder. It may have been deleted, so the
+ * operator must either recreate it or finish the removal.
+ */
+function suggestFixes(
   zone: LoadedZone,
   router: LogicalRouter,
   port: LogicalRouterPort,
@@ -137,5 +141,9 @@ function reattachFixes(
       condition: "you have checked the name, and the transit switch was deleted by mistake",
     },
     { ...attach, placeholders },
+    {
+      ...nbctlFix(zone.name, [nbCommand("lrp-del", [port.name])]),
+      condition: "instead the router was disconnected on purpose, and no longer needs this port",
+    },
   ];
 }
