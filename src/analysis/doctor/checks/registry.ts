@@ -92,6 +92,7 @@ export { routeTableWithoutLearned } from "./routes/route-table-without-learned.t
 export { snatAddressUnroutable } from "./routes/snat-address-unroutable.ts";
 export { staticRouteShadowed } from "./routes/static-route-shadowed.ts";
 export { vipShadowsLearnedRoute } from "./routes/vip-shadows-learned-route.ts";
+export { vlanRoutingChanged } from "./routes/vlan-routing-changed.ts";
 export { zoneCutOff } from "./routes/zone-cut-off.ts";
 export { certificateInvalid } from "./servers/certificate-invalid.ts";
 export { clusterIdMismatch } from "./servers/cluster-id-mismatch.ts";

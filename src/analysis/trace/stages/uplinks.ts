@@ -3,8 +3,8 @@
 import type { ZoneView } from "#core/model/index";
 import { memoizePerPass, switchPortRef } from "#core/model/index";
 import { hasBehavior } from "#core/model/releases/releases";
-import { hasLocalnetPort, listSwitchPorts } from "#core/model/workloads/switch-ports";
-import { ALWAYS_TUNNEL_OPTION, BRIDGE_MAPPINGS_KEY, NETWORK_NAME_OPTION } from "#core/schema/keys/index";
+import { hasBridgeMapping, listLocalnetPorts, listSwitchPorts } from "#core/model/workloads/switch-ports";
+import { ALWAYS_TUNNEL_OPTION, NETWORK_NAME_OPTION } from "#core/schema/keys/index";
 import type { LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import type { Chassis } from "#core/schema/sb";
 import { recordChassisSettings } from "../state/chassis-dependencies.ts";
@@ -85,21 +85,4 @@ export function checkTransitUplink(trace: TraceState, ls: LogicalSwitch): TraceS
 
 function alwaysTunnels(view: ZoneView): boolean {
   return ALWAYS_TUNNEL_OPTION.get(view) && hasBehavior(view, "always-tunnel");
-}
-
-const listLocalnetPorts = memoizePerPass((view: ZoneView, ls: LogicalSwitch) =>
-  hasLocalnetPort(view, ls) ? listSwitchPorts(view, ls).filter(({ type }) => type === "localnet") : [],
-);
-
-/**
- * Checks whether a chassis has a bridge mapping for the network of a localnet port. A chassis that does not
- * publish its mappings is assumed to have the mapping.
- */
-function hasBridgeMapping(chassis: Chassis, port: LogicalSwitchPort): boolean {
-  const prefix = `${NETWORK_NAME_OPTION.get(port) ?? ""}:`;
-  return (
-    BRIDGE_MAPPINGS_KEY.get(chassis)
-      ?.split(",")
-      .some((mapping) => mapping.startsWith(prefix)) ?? true
-  );
 }

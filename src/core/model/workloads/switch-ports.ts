@@ -2,9 +2,10 @@
 
 import { setHas } from "ovsdb-client-ts/internal";
 import { hostKey, hostKeys } from "../../net/port-addresses.ts";
-import { ROUTER_PORT_OPTION } from "../../schema/keys/index.ts";
+import { BRIDGE_MAPPINGS_KEY, NETWORK_NAME_OPTION, ROUTER_PORT_OPTION } from "../../schema/keys/index.ts";
 import type { LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "../../schema/nb.ts";
-import { memoizeByIdentity } from "../tables/memoize.ts";
+import type { Chassis } from "../../schema/sb.ts";
+import { memoizeByIdentity, memoizePerPass } from "../tables/memoize.ts";
 import type { ZoneView } from "../zone/zone-view.ts";
 
 export function findPortSwitch({ nb }: ZoneView, { _uuid }: LogicalSwitchPort): LogicalSwitch | undefined {
@@ -65,4 +66,22 @@ export function hasLocalnetPort({ nb, nbIndexes }: ZoneView, { ports }: LogicalS
   return ports.length <= nbIndexes.switchPortByType.count("localnet")
     ? ports.some((uuid) => nb.Logical_Switch_Port.get(uuid)?.type === "localnet")
     : nbIndexes.switchPortByType.find("localnet").some(({ _uuid }) => setHas(ports, _uuid));
+}
+
+/** Lists the ports that connect a switch to physical networks. */
+export const listLocalnetPorts = memoizePerPass((view: ZoneView, ls: LogicalSwitch) =>
+  hasLocalnetPort(view, ls) ? listSwitchPorts(view, ls).filter(({ type }) => type === "localnet") : [],
+);
+
+/**
+ * Checks whether a chassis has a bridge mapping for the network of a localnet port. A chassis that does not
+ * publish its mappings is assumed to have the mapping.
+ */
+export function hasBridgeMapping(chassis: Chassis, port: LogicalSwitchPort): boolean {
+  const prefix = `${NETWORK_NAME_OPTION.get(port) ?? ""}:`;
+  return (
+    BRIDGE_MAPPINGS_KEY.get(chassis)
+      ?.split(",")
+      .some((mapping) => mapping.startsWith(prefix)) ?? true
+  );
 }

@@ -109,6 +109,24 @@ test("attach refuses a pinned router, and NAT that would apply between zones", a
   expect(await planAttach(sandbox, "lr1")).toEqual(refusal("gateway router (options:chassis)"));
 });
 
+test("attach refuses to move the routing of a VLAN network to an unmapped gateway or into a tunnel", async () => {
+  const { sandbox, nbctl } = await startZone();
+  const setMappings = (value: string) =>
+    sandbox.run("ovn-sbctl", ["set", "Chassis", "gw1", `other_config:ovn-bridge-mappings="${value}"`], "az1");
+  await nbctl(
+    "lsp-add ls1 trunk",
+    "set Logical_Switch_Port trunk type=localnet addresses=unknown options:network_name=tenants",
+    "set Logical_Router_Port lr1-ls1 options:reside-on-redirect-chassis=true",
+  );
+  await setMappings("public:br-ex");
+  expect(await planAttach(sandbox, "lr1")).toEqual(refusal("IC0660"));
+  await setMappings("public:br-ex,tenants:br-vlan");
+  expect(await planAttach(sandbox, "lr1")).toEqual({ status: 2, problems: "" });
+  await nbctl("lrp-add lr1 lr1-ext aa:aa:aa:aa:0e:01 198.51.100.2/24", "lrp-set-gateway-chassis lr1-ext gw1");
+  expect(await planAttach(sandbox, "lr1")).toEqual(refusal("IC0660"));
+  expect(await planAttach(sandbox, "lr1", "--allow=IC0660")).toMatchObject({ status: 2 });
+});
+
 test("attach avoids the addresses that Incus has allocated or will allocate next", async () => {
   const { sandbox } = await startZone();
   const ids = [

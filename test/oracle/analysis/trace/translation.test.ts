@@ -1,6 +1,6 @@
 /** Compares `trace` with real packets for NAT, load balancers, ACLs, routes and tunnel keys. */
 import { beforeAll, describe, expect, it } from "vitest";
-import { nexthopUnreachable } from "#analysis/doctor/checks/registry";
+import { nexthopUnreachable, vlanRoutingChanged } from "#analysis/doctor/checks/registry";
 import { runChecks } from "#analysis/doctor/index";
 import { traceTraffic } from "#analysis/trace/index";
 import { listZoneViews } from "#test/harness/analysis/zone-view";
@@ -501,6 +501,32 @@ describe.each(selectReleases("23.03.1", "sid"))("OVN %s", (release) => {
       ...runChecks(deployment, [nexthopUnreachable]).findings.map(({ severity }) => severity),
     ]);
     expect(results).toEqual([["reachable"], ["unknown", "warning"]]);
+  });
+
+  it("a VLAN network is routed by the transit port's gateway, unless the router has a second gateway port", async () => {
+    const deployment = twoZoneDeployment(
+      [
+        ...networkCommands(1, 9),
+        ...localnetCommands(1),
+        "az1 set Logical_Router_Port lr1-ls1-9 options:reside-on-redirect-chassis=true",
+      ],
+      [createHost(1, 9, 2)],
+    );
+    const observe = async () => ({
+      works: (await oracle.send({ from: "vm1-9", to: "10.1.1.10", protocol: "icmp" })).works,
+      findings: runChecks(await readLabState(oracle.lab), [vlanRoutingChanged]).findings.length,
+    });
+    // Start without the mapping: on 23.03.1, the flow still worked just after a deployment that had it.
+    await oracle.deploy({
+      ...deployment,
+      chassisSettings: { "az1-gw1": { "ovn-bridge-mappings": "other:br-ex" } },
+    });
+    expect(await observe()).toEqual({ works: false, findings: 1 });
+    // The gateway still lacks the mapping, so the flow can work only if the option is ignored.
+    await oracle.change([...networkCommands(1, 8), "az1 lrp-set-gateway-chassis lr1-ls1-8 az1-gw1"]);
+    expect(await observe()).toEqual({ works: true, findings: 1 });
+    await oracle.deploy(deployment);
+    expect(await observe()).toEqual({ works: true, findings: 0 });
   });
 
   const hasQosMarks = isAtLeast(release, "24.03");

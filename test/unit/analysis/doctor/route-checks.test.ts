@@ -1,6 +1,7 @@
 // Tests the conditions and the messages of the checks of routes and aggregates.
 
 import { aggregateInAz2, rejectInAz1 } from "./cases/aggregates.ts";
+import { addVlanNetwork } from "./cases/gateway-ports.ts";
 import { drainFixtureZone } from "./cases/load-balancers.ts";
 import { forgetRoutes, nbUuid } from "./cases/mutations.ts";
 import { addBgpRoute } from "./cases/route-conflicts.ts";
@@ -552,6 +553,49 @@ itReports("IC0624", [
   ["one gateway port", (f) => balanceOnOldNorthd(setGateways("lr1-ts1", "gw1")(f))],
   ["a gateway router", (f) => pin(balanceOnOldNorthd(addTwoGatewayPorts(f)))],
   ["a router that is not attached", (f) => detach(balanceOnOldNorthd(addTwoGatewayPorts(f)))],
+]);
+
+const [addMappedVlan, addUnmappedVlan] = [addVlanNetwork("tenants:br-vlan"), addVlanNetwork("")];
+const addUplink = setGateways("lr1-ls1", "gw1");
+
+itReports("IC0660", [
+  ["a gateway without the mapping", addUnmappedVlan, 'gw1 has no bridge mapping for "tenants"'],
+  [
+    "a standby without the mapping",
+    (f) =>
+      addMappedVlan(f)
+        .add("az1.sb", "Encap", { _uuid: "gw3", type: "geneve", ip: "10.255.0.3", chassis_name: "gw3" })
+        .add("az1.sb", "Chassis", {
+          name: "gw3",
+          encaps: ["gw3"],
+          other_config: { "ovn-bridge-mappings": "" },
+        })
+        .add("az1.nb", "Gateway_Chassis", { name: "standby", chassis_name: "gw3" })
+        .set("az1.nb", "Gateway_Chassis", "lr1-ts1-gw1", { priority: 20 })
+        .set("az1.nb", "Logical_Router_Port", "lr1-ts1", { gateway_chassis: ["lr1-ts1-gw1", "standby"] }),
+    "gw3 has no bridge mapping",
+  ],
+  ["one uplink", (f) => addUplink(addMappedVlan(f)), "several gateway ports (lr1-ls1, lr1-ts1)"],
+  [
+    "two uplinks",
+    (f) => {
+      addUplink(addMappedVlan(f)).add("az1.nb", "Logical_Router_Port", { name: "second" });
+      return setRouter(setGateways("second", "gw1")(f), 1, {
+        ports: ["lr1-ts1", "lr1-ls1", "lr1-vlan", "second"],
+      });
+    },
+  ],
+  ["the option on an uplink", (f) => setGateways("lr1-vlan", "gw1")(addUnmappedVlan(f))],
+  [
+    "a disabled option",
+    (f) => setPort(addUnmappedVlan(f), "lr1-vlan", { options: { "reside-on-redirect-chassis": "false" } }),
+  ],
+  [
+    "a switch without a localnet port",
+    (f) => addUplink(addUnmappedVlan(f)).set("az1.nb", "Logical_Switch_Port", "trunk", { type: "" }),
+  ],
+  ["a gateway router", (f) => pin(addUnmappedVlan(f))],
+  ["a router that is not attached", (f) => detach(addUnmappedVlan(f))],
 ]);
 
 const addStraySnat = (f: Fixture) => addNat(addTwoGatewayPorts(f), 1, "snat", "192.0.2.5");

@@ -45,6 +45,34 @@ const addLoadBalancer = (release: string) => (fixture: DeploymentFixture) =>
     .add("az1.nb", "Load_Balancer", { name: "web", vips: { "203.0.113.80:80": "10.0.1.2:80" } })
     .set("az1.nb", "Logical_Router", "lr1", { load_balancer: ["web"] });
 
+/** Adds a VLAN network to lr1 as Neutron does, and sets the bridge mappings of the transit port's gateway. */
+export const addVlanNetwork = (mappings: string) => (fixture: DeploymentFixture) =>
+  setGateway(
+    "lr1-ts1",
+    "gw1",
+  )(fixture)
+    .set("az1.sb", "Chassis", "gw1", {
+      other_config: { "is-interconn": "true", "ovn-bridge-mappings": mappings },
+    })
+    .add("az1.nb", "Logical_Router_Port", {
+      name: "lr1-vlan",
+      mac: "aa:aa:aa:aa:05:01",
+      options: { "reside-on-redirect-chassis": "true" },
+    })
+    .set("az1.nb", "Logical_Router", "lr1", { ports: ["lr1-ts1", "lr1-ls1", "lr1-vlan"] })
+    .add("az1.nb", "Logical_Switch_Port", {
+      name: "vlan-lr1",
+      type: "router",
+      addresses: ["router"],
+      options: { "router-port": "lr1-vlan" },
+    })
+    .add("az1.nb", "Logical_Switch_Port", {
+      name: "trunk",
+      type: "localnet",
+      options: { network_name: "tenants" },
+    })
+    .add("az1.nb", "Logical_Switch", { name: "vlan", ports: ["vlan-lr1", "trunk"] });
+
 const drainWithPriority =
   (priority: number, drained = "gw1") =>
   (fixture: DeploymentFixture) =>
@@ -155,6 +183,14 @@ export const GATEWAY_PORT_CASES: readonly CheckCase[] = [
     findings: ["IC0209 error", "IC0624 warning"],
     fix: [],
     nearMiss: addLoadBalancer("26.03.1"),
+    nearMissFindings: ["IC0209 error"],
+  },
+  {
+    code: "IC0660",
+    mutate: addVlanNetwork("public:br-ex"),
+    findings: ["IC0209 error", "IC0660 warning"],
+    fix: [],
+    nearMiss: addVlanNetwork("public:br-ex,tenants:br-vlan"),
     nearMissFindings: ["IC0209 error"],
   },
 ];
