@@ -8,6 +8,7 @@
  */
 
 import type { Transaction } from "ovsdb-client-ts";
+import { FIRST_GATEWAY_PRIORITY } from "#core/model/gateways/gateways";
 import type { Schemas } from "#core/model/index";
 import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import { ConflictError } from "#core/model/tables/database-edit";
@@ -108,16 +109,25 @@ export function assignFirstGatewayFix(
 ): Fix {
   const routerColumns = ["nat", "load_balancer", "load_balancer_group"] as const;
   const portColumns = ["gateway_chassis", "ha_chassis_group"] as const;
-  return buildNbFix(zone, nbCommand("lrp-set-gateway-chassis", [port.name, chassis]), (txn) => {
-    const routerNow = txn.get("Logical_Router", router._uuid);
-    const portNow = txn.get("Logical_Router_Port", port._uuid);
-    requireUnchanged(routerNow !== undefined && hasSameColumns(router, routerNow, routerColumns));
-    requireUnchanged(portNow !== undefined && hasSameColumns(port, portNow, portColumns));
-    txn.verify("Logical_Router", router._uuid, routerColumns);
-    txn.verify("Logical_Router_Port", port._uuid, portColumns);
-    const row = txn.insert("Gateway_Chassis", { name: `${port.name}-${chassis}`, chassis_name: chassis });
-    txn.mutate("Logical_Router_Port", port._uuid, "gateway_chassis", "insert", [row]);
-  });
+  const priority = FIRST_GATEWAY_PRIORITY;
+  return buildNbFix(
+    zone,
+    nbCommand("lrp-set-gateway-chassis", [port.name, chassis, String(priority)]),
+    (txn) => {
+      const routerNow = txn.get("Logical_Router", router._uuid);
+      const portNow = txn.get("Logical_Router_Port", port._uuid);
+      requireUnchanged(routerNow !== undefined && hasSameColumns(router, routerNow, routerColumns));
+      requireUnchanged(portNow !== undefined && hasSameColumns(port, portNow, portColumns));
+      txn.verify("Logical_Router", router._uuid, routerColumns);
+      txn.verify("Logical_Router_Port", port._uuid, portColumns);
+      const row = txn.insert("Gateway_Chassis", {
+        name: `${port.name}-${chassis}`,
+        chassis_name: chassis,
+        priority,
+      });
+      txn.mutate("Logical_Router_Port", port._uuid, "gateway_chassis", "insert", [row]);
+    },
+  );
 }
 
 /**

@@ -1,12 +1,19 @@
 /** Builds the commands that assign a gateway chassis to a router port. */
 
 import { getPinnedChassis, listGatewayChassis } from "#core/model/gateways/chassis";
-import { listAssignedGateways } from "#core/model/gateways/gateways";
+import {
+  FIRST_GATEWAY_PRIORITY,
+  getConfiguredPriority,
+  listAssignedGateways,
+  MAX_GATEWAY_PRIORITY,
+} from "#core/model/gateways/gateways";
 import type { ZoneView } from "#core/model/index";
 import { hasGatewayChassis, hasGatewayDrainRecord, listNatPorts, listRouterPorts } from "#core/model/index";
+import { findTransitSwitchOfRouterPort } from "#core/model/transit/transit-ports";
 import { REQUESTED_CHASSIS_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
-import type { Fix } from "#core/util/problem";
+import type { Fix, Hint } from "#core/util/problem";
+import { suggestArgv } from "#core/util/suggested-commands";
 import { listInterconnectionPorts } from "#deployment/ports/resolved-ports";
 import type { LoadedZone } from "#deployment/state/deployment-state";
 import { addCondition, icNbctlFix, nbctlFix, uniqueNameOrUuid } from "./fixes.ts";
@@ -67,9 +74,52 @@ function replaceGroupFix(zone: string, port: LogicalRouterPort): Fix {
 }
 
 /**
- * Adds a gateway to a port, with a lower priority than the port's other gateways. If the port has an HA
- * chassis group, the gateway is added to the group, because ovn-northd ignores Gateway_Chassis rows for such
- * a port. The command contains a placeholder if `findEvidentGateway` finds no gateway, or if the group is shared.
+ * Suggests a standby for a port that may carry traffic. The standby ranks below every gateway of the port. If a gateway
+ * has priority 0, all priorities rise by 1, because the name would decide a tie.
+ *
+ * The command is `attach`, which is simulated and verified. It would remove a port from its HA chassis group, so a
+ * group gets an `ovn-nbctl` command, or no command if that could move a port.
+ *
+ * @param text the advice that precedes the command
+ * @param chassis default: the result of `findEvidentGateway`, or else a placeholder
+ */
+export function suggestStandby(
+  zone: LoadedZone,
+  port: LogicalRouterPort,
+  text: string,
+  chassis = findEvidentGateway(zone, port),
+): Hint {
+  const { nb, nbIndexes } = zone.view;
+  const assigned = listAssignedGateways(zone.view, port);
+  const priorities = assigned.map(({ row }) => getConfiguredPriority(row)).sort((a, b) => a - b);
+  const [lowest = FIRST_GATEWAY_PRIORITY + 1] = priorities;
+  const raise = lowest === 0 ? 1 : 0;
+  if (priorities.some((priority) => priority + raise > MAX_GATEWAY_PRIORITY)) return text;
+  const kept = assigned.map(({ chassis, row }) => [chassis, String(getConfiguredPriority(row) + raise)]);
+  const standby = [chassis ?? "CHASSIS", String(lowest + raise - 1)];
+  const hint = { text, ...(chassis === undefined && { placeholders: ["CHASSIS"] }) };
+  const group = nb.HA_Chassis_Group.follow(port.ha_chassis_group);
+  if (group !== undefined) {
+    // The standby would outrank a drained member, and other routers may be unable to use it.
+    if (assigned.some(({ isDrained }) => isDrained) || hasSharedGroup(zone.view, port)) return text;
+    const record = uniqueNameOrUuid(group, nb.HA_Chassis_Group);
+    const members = raise === 0 ? [standby] : [...kept, standby];
+    const writes = members.map((member) => nbCommand("ha-chassis-group-add-chassis", [record, ...member]));
+    return { ...hint, argv: formatNbctlArgv(writes) };
+  }
+  const router = nbIndexes.routerByPort.get(port._uuid);
+  const transit = findTransitSwitchOfRouterPort(zone.view, port);
+  if (router === undefined || transit === undefined) return text;
+  const target = [`${zone.name}/${uniqueNameOrUuid(router, nb.Logical_Router)}`, transit];
+  const options = [...kept, standby].flatMap((gateway) => ["--gateway", gateway.join(":")]);
+  return { ...hint, argv: suggestArgv("attach", ...target, "--router-port", port.name, ...options) };
+}
+
+/**
+ * Adds a gateway to a port that has no working gateway; see `suggestStandby` for other ports. The priority is above 0,
+ * and below those of the port's other gateways if that is possible. If the port has an HA chassis group, the gateway is
+ * added to the group, because ovn-northd ignores Gateway_Chassis rows for such a port. The command contains a
+ * placeholder if `findEvidentGateway` finds no gateway, or if the group is shared.
  */
 export function addGatewayFix(zone: LoadedZone, port: LogicalRouterPort): Fix {
   const { view } = zone;
@@ -78,16 +128,16 @@ export function addGatewayFix(zone: LoadedZone, port: LogicalRouterPort): Fix {
   const gateways = listAssignedGateways(view, port);
   const lowest = gateways.filter(({ isDrained }) => !isDrained).at(-1)?.priority ?? 0;
   // The new gateway must take precedence over the port's drained gateways.
-  const minimum = (gateways.find(({ isDrained }) => isDrained)?.priority ?? -1) + 1;
-  const priority = gateways.length === 0 ? [] : [String(Math.max(lowest - 1, minimum))];
+  const minimum = (gateways.find(({ isDrained }) => isDrained)?.priority ?? 0) + 1;
+  const priority = String(gateways.length === 0 ? FIRST_GATEWAY_PRIORITY : Math.max(lowest - 1, minimum));
   const group = view.nb.HA_Chassis_Group.follow(port.ha_chassis_group);
   const write =
     group === undefined
-      ? nbCommand("lrp-set-gateway-chassis", [port.name, chassis ?? "CHASSIS", ...priority])
+      ? nbCommand("lrp-set-gateway-chassis", [port.name, chassis ?? "CHASSIS", priority])
       : nbCommand("ha-chassis-group-add-chassis", [
           uniqueNameOrUuid(group, view.nb.HA_Chassis_Group),
           chassis ?? "CHASSIS",
-          priority[0] ?? "0",
+          priority,
         ]);
   const { writes = [], condition } = hasGatewayChassis(port) ? {} : planNatChanges(view, port);
   return {

@@ -1,5 +1,6 @@
 // Finds the settings of an attachment that would not have the intended effect.
 
+import { suggestStandby } from "#analysis/fixes/gateway-fixes";
 import { ADVERTISE_OPTION, AGGREGATE_OPTION, LEARN_OPTION, TAG_RULES_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import type { Problem } from "#core/util/problem";
@@ -67,21 +68,22 @@ export async function findRouteOptionWarnings({ session, zone, nb }: AttachmentC
 
 /** Reports that `gateways` would replace the HA chassis group of an existing port. A platform may own the group. */
 export function findChassisGroupErrors(
-  { zone, nb }: AttachmentContext,
+  { session, zone, nb }: AttachmentContext,
   port: LogicalRouterPort | undefined,
-  { gateways: [first] = [] }: AttachRouterSpec,
+  { gateways = [] }: AttachRouterSpec,
 ): Problem[] {
   const group = nb.table("HA_Chassis_Group").get(port?.ha_chassis_group ?? "");
-  if (port === undefined || group === undefined || first === undefined) return [];
-  const command = [
-    "ovn-nbctl",
-    "ha-chassis-group-add-chassis",
-    group.name,
-    first.chassis,
-    String(first.priority),
-  ];
+  if (port === undefined || group === undefined || gateways.length === 0) return [];
+  const members = group.ha_chassis.map((uuid) => nb.table("HA_Chassis").get(uuid)?.chassis_name);
+  const added = gateways.find(({ chassis }) => !members.includes(chassis))?.chassis;
+  const loaded = session.deployment().loadedZones.get(zone);
+  // The requested priorities could move the port, and a ctl command is not simulated.
+  const hint =
+    loaded === undefined || added === undefined
+      ? "change the group instead, or drain the active gateway to move the port"
+      : suggestStandby(loaded, port, `add ${added} to the group as a standby instead`, added);
   const text = `setting gateways would remove HA chassis group ${group.name} from port ${port.name}`;
-  return [{ zone, text, hints: [{ text: "change the group instead", argv: command }] }];
+  return [{ zone, text, hints: [hint] }];
 }
 
 /**

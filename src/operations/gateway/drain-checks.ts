@@ -1,6 +1,6 @@
 // The checks that `gateway drain` and `gateway undrain` run before and after their transaction.
 
-import { addGatewayFix, translatesAddresses } from "#analysis/fixes/gateway-fixes";
+import { suggestStandby, translatesAddresses } from "#analysis/fixes/gateway-fixes";
 import { listPortPins } from "#analysis/fixes/port-pins";
 import { hasRouterPortAcls, hasStatefulAcls } from "#analysis/routing/switch-acls";
 import type { GatewayCandidate, PortGateways } from "#core/model/gateways/gateways";
@@ -98,7 +98,7 @@ export function findDrainErrors(deployment: DeploymentState, zone: LoadedZone, c
         text: `port ${name} has no usable standby gateway: a standby must be registered in IC-SB and must not be drained`,
         hints: [
           drained === undefined
-            ? { text: "add a standby gateway first", argv: addGatewayFix(zone, row).argv }
+            ? suggestStandby(zone, row, "add a standby gateway first")
             : { argv: suggestArgv("gateway", "undrain", drained.chassis) },
         ],
       };

@@ -19,8 +19,8 @@ import type { GatewayPriority } from "./gateway-ports.ts";
 
 /** The highest priority that the NB schema allows for a gateway. */
 export const MAX_GATEWAY_PRIORITY = 32767;
-/** The priority of the first gateway that `suggestGateways` returns. */
-const HIGHEST_SUGGESTED_PRIORITY = 20;
+/** The priority to suggest for a port's first gateway. OVN's default of 0 leaves no lower priority for a standby. */
+export const FIRST_GATEWAY_PRIORITY = 20;
 
 /** A chassis that NB assigns to a router port. */
 export interface GatewayCandidate extends GatewayPriority {
@@ -300,5 +300,5 @@ export function suggestGateways(view: ZoneView | undefined): GatewayPriority[] {
   return listGatewayChassis(view)
     .map(({ name }) => name)
     .sort((a, b) => getLoad(a) - getLoad(b))
-    .map((chassis, i) => ({ chassis, priority: Math.max(1, HIGHEST_SUGGESTED_PRIORITY - i) }));
+    .map((chassis, i) => ({ chassis, priority: Math.max(1, FIRST_GATEWAY_PRIORITY - i) }));
 }

@@ -303,7 +303,7 @@ test("--fix assigns a gateway and deletes unused rows", async () => {
   expect(parseJsonOutput(stdout)).toMatchObject({ change: { status: "applied" } });
   expect(parseJsonOutput((await doctor(sandbox, checks, "--json")).stdout)).toMatchObject({ findings: [] });
   expect(await sandbox.run("ovn-nbctl", ["lrp-get-gateway-chassis", "lr1-ts1"], "az2")).toMatch(
-    /^lr1-ts1-gw2 +0/,
+    /^lr1-ts1-gw2 +20/,
   );
 });
 

@@ -43,7 +43,7 @@ const MISCONFIGURATIONS: readonly {
   {
     reason: "no-gateway-chassis",
     make: (sandbox) => nbctl(sandbox, "lrp-del-gateway-chassis", "lr1-ts1", "gw1"),
-    text: /^zone az1: port lr1-ts1 of router lr1 on ts1: no gateway chassis, so other zones cannot reach it.* lr1-ts1 <CHASSIS>$/,
+    text: /^zone az1: port lr1-ts1 of router lr1 on ts1: no gateway chassis, so other zones cannot reach it.* lr1-ts1 <CHASSIS> 20$/,
     mend: (sandbox) => setGateway(sandbox, "az1", "gw1"),
   },
   {

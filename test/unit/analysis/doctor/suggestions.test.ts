@@ -65,6 +65,21 @@ test("does not suggest a drained gateway for an unclaimed port", () => {
   expect(listManualCommands(fixture, "IC0404")).toEqual(["lrp-set-gateway-chassis lr1-ts1 CHASSIS 19"]);
 });
 
+test.each([
+  ["drained", "true", ["start_controller", "undrain", "remove"], /is retired for good$/],
+  ["not drained", null, ["remove"], /will not become/],
+])("the removal of a missing gateway that is %s is the last suggestion", (_, record, verbs, condition) => {
+  const options = record === null ? {} : { [formatGatewayDrainOption("gone")]: record };
+  const { dumps } = assignGateway(new DeploymentFixture(), "lr1-ts1", "gw1")
+    .add("az1.nb", "Gateway_Chassis", { name: "gone", chassis_name: "gone" })
+    .set("az1.nb", "Logical_Router_Port", "lr1-ts1", { gateway_chassis: ["lr1-ts1", "gone"] })
+    .set("az1.nb", "NB_Global", "az1", { options });
+  const { findings } = runChecks(new DeploymentState(dumps), DOCTOR_CHECKS);
+  const fixes = findings.filter(({ code }) => code === "IC0415").flatMap(({ fix }) => fix);
+  expect(fixes.map(({ argv }) => argv)).toEqual(verbs.map((verb) => expect.arrayContaining([verb])));
+  expect(fixes.at(-1)?.condition).toMatch(condition);
+});
+
 test("suggests a placeholder for a zone that has neither a name nor a label", () => {
   const { dumps } = new DeploymentFixture().set("az1.nb", "NB_Global", "az1", { name: "" });
   const deployment = new DeploymentState({
@@ -78,7 +93,7 @@ test("suggests a placeholder for a zone that has neither a name nor a label", ()
 
 test("keeps NAT at the external port when it suggests a second gateway port", () => {
   expect(listManualCommands(assignGateway(buildNatRouter(), "lr1-ls1", "gw1"), "IC0403")).toEqual([
-    `lrp-set-gateway-chassis lr1-ts1 gw1 -- set NAT ${nbUuid("NAT", "snat")} gateway_port=${nbUuid("Logical_Router_Port", "lr1-ls1")}`,
+    `lrp-set-gateway-chassis lr1-ts1 gw1 20 -- set NAT ${nbUuid("NAT", "snat")} gateway_port=${nbUuid("Logical_Router_Port", "lr1-ls1")}`,
   ]);
 });
 
@@ -237,13 +252,13 @@ const buildTwoGateways = () =>
 
 test("does not choose between two gateways", () => {
   expect(listManualCommands(buildTwoGateways(), "IC0403")).toEqual([
-    "lrp-set-gateway-chassis lr1-ts1 CHASSIS",
+    "lrp-set-gateway-chassis lr1-ts1 CHASSIS 20",
   ]);
 });
 
 test("keeps a gateway router on its chassis when it suggests unpinning the router", () => {
   const fixture = buildTwoGateways().set("az1.nb", "Logical_Router", "lr1", { options: { chassis: "gw3" } });
-  expect(listManualCommands(fixture, "IC0406").at(-1)).toBe("lrp-set-gateway-chassis lr1-ts1 gw3");
+  expect(listManualCommands(fixture, "IC0406").at(-1)).toBe("lrp-set-gateway-chassis lr1-ts1 gw3 20");
 });
 
 test.each(["IC0404", "IC0415"])("%s does not edit an HA chassis group that another router uses", (code) => {

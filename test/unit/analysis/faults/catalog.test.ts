@@ -102,7 +102,7 @@ test.each<[string, FaultKind, string, Setup, RegExp[]]>([
     "gateway-not-bound",
     TRANSIT_PORT,
     [setNb(1, "Gateway_Chassis", "lr1-gw", { chassis_name: "gone" })],
-    [/ lrp-set-gateway-chassis lr1-ts1 gw1 0$/],
+    [/ lrp-set-gateway-chassis lr1-ts1 gw1 1$/],
   ],
   [
     "a port whose only gateway has not claimed it",
@@ -144,7 +144,7 @@ test.each<[string, FaultKind, string, Setup, RegExp[]]>([
     "gateway-router",
     TRANSIT_PORT,
     [pinRouter(1)],
-    [/ remove Logical_Router lr1 options chassis$/, / lrp-set-gateway-chassis lr1-ts1 gw1$/],
+    [/ remove Logical_Router lr1 options chassis$/, / lrp-set-gateway-chassis lr1-ts1 gw1 20$/],
   ],
   [
     "a gateway router whose port has a gateway",

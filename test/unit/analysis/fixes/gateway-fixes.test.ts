@@ -5,6 +5,7 @@ import {
   findEvidentGateway,
   needsPinnedChassis,
   replaceGatewaysFixes,
+  suggestStandby,
 } from "#analysis/fixes/gateway-fixes";
 import { listPortPins } from "#analysis/fixes/port-pins";
 import { listZoneTransitPorts } from "#deployment/ports/resolved-ports";
@@ -67,17 +68,17 @@ test.each<[string, boolean, Mutation[]]>([
 });
 
 test.each<[string, Mutation[], string]>([
-  ["the zone's only gateway", [], `${SET} gw1`],
-  ["a choice of gateways", [gw3], `${SET} CHASSIS`],
-  ["the gateway of a pinned router", [gw3, pinRouter], `${SET} gw1`],
-  ["the only gateway that is not drained", [gw3, drain("gw1")], `${SET} gw3`],
+  ["the zone's only gateway", [], `${SET} gw1 20`],
+  ["a choice of gateways", [gw3], `${SET} CHASSIS 20`],
+  ["the gateway of a pinned router", [gw3, pinRouter], `${SET} gw1 20`],
+  ["the only gateway that is not drained", [gw3, drain("gw1")], `${SET} gw3 20`],
   ["a standby below the lowest priority", [gw3, gw4, assign("gw1", "gw4")], `${SET} gw3 7`],
   ["a standby above a drained gateway", [gw3, gw4, assign("gw1", "gw4"), drain("gw4")], `${SET} gw3 9`],
-  ["a member of a group", [gw3, gw4, assignGroup], "ovn-nbctl ha-chassis-group-add-chassis group1 gw4 0"],
+  ["a member of a group", [gw3, gw4, assignGroup], "ovn-nbctl ha-chassis-group-add-chassis group1 gw4 1"],
   [
     "a member of a group that the same router uses twice",
     [gw3, assignGroup, setRouterPort("lr1-ls1", { ha_chassis_group: "group1" })],
-    "ovn-nbctl ha-chassis-group-add-chassis group1 CHASSIS 0",
+    "ovn-nbctl ha-chassis-group-add-chassis group1 CHASSIS 1",
   ],
   [
     "another group if another router shares the current one",
@@ -90,36 +91,82 @@ test.each<[string, Mutation[], string]>([
       addNbRows("Logical_Router_Port", { name: "p3" }),
       addNbRows("Logical_Router", { name: "lr3", ports: ["p3"] }),
     ],
-    `${SET} gw1`,
+    `${SET} gw1 20`,
   ],
   [
     "the first gateway port of a router with NAT",
     [addNat],
-    `${SET} gw1 if the router's NAT rules and load balancers should apply to traffic between zones`,
+    `${SET} gw1 20 if the router's NAT rules and load balancers should apply to traffic between zones`,
   ],
-  ["a second gateway port, and keeps NAT on the uplink", [addNat, addUplink], `${SET} gw1 -- ${KEEP_NAT}`],
+  ["a second gateway port, and keeps NAT on the uplink", [addNat, addUplink], `${SET} gw1 20 -- ${KEEP_NAT}`],
   [
     "a second gateway port of a router whose NAT rule names its port",
     [addNat, addUplink, (fixture) => fixture.set("az1.nb", "NAT", "nat", { gateway_port: "lr1-ls1" })],
-    `${SET} gw1`,
+    `${SET} gw1 20`,
   ],
   [
     "a second gateway port of a router with a load balancer",
     [addLoadBalancer, addUplink],
-    `${SET} gw1 ${TWO_PORTS}`,
+    `${SET} gw1 20 ${TWO_PORTS}`,
   ],
   [
     "a second gateway port of a router with a load balancer group",
     [...addLoadBalancerGroup, addUplink],
-    `${SET} gw1 ${TWO_PORTS}`,
+    `${SET} gw1 20 ${TWO_PORTS}`,
   ],
-  ["a third gateway port", [addNat, addLoadBalancer, addUplink, ...addSecondUplink], `${SET} gw1`],
+  ["a third gateway port", [addNat, addLoadBalancer, addUplink, ...addSecondUplink], `${SET} gw1 20`],
   ["a standby of a router with NAT", [gw3, addNat, assign("gw1")], `${SET} gw3 8`],
 ])("adds %s", (_, mutations, expected) => {
   const { zone, port } = loadAz1(...mutations);
   const fix = addGatewayFix(zone, port);
   expect(formatFix(fix)).toBe(expected);
   expect(fix.placeholders).toEqual(expected.match(/CHASSIS|GROUP/)?.slice());
+});
+
+const setGw1 =
+  (table: "Gateway_Chassis" | "HA_Chassis", columns: Record<string, unknown>): Mutation =>
+  (fixture) =>
+    fixture.set("az1.nb", table, "gw1", columns);
+const DRAIN_RECORD = { "ovn-ic-saved-priority": "9", "ovn-ic-drain-priority": "0" };
+const ATTACH = "ovn-icctl attach az1/lr1 ts1 --router-port lr1-ts1 --gateway";
+const JOIN = "ha-chassis-group-add-chassis group1";
+
+test.each<[string, Mutation[], string | null]>([
+  ["one gateway", [gw3, assign("gw1")], `${ATTACH} gw1:9 --gateway gw3:8`],
+  ["a choice of gateways", [gw3, gw4, assign("gw1")], `${ATTACH} gw1:9 --gateway CHASSIS:8`],
+  [
+    "priority 0",
+    [gw3, assign("gw1"), setGw1("Gateway_Chassis", { priority: 0 })],
+    `${ATTACH} gw1:1 --gateway gw3:0`,
+  ],
+  [
+    "a drained gateway",
+    [
+      gw3,
+      assign("gw1"),
+      drain("gw1"),
+      setGw1("Gateway_Chassis", { priority: 0, external_ids: DRAIN_RECORD }),
+    ],
+    `${ATTACH} gw1:9 --gateway gw3:8`,
+  ],
+  [
+    "a group with equal priorities",
+    [gw3, gw4, assignGroup],
+    `ovn-nbctl ${JOIN} gw3 1 -- ${JOIN} gw1 1 -- ${JOIN} gw4 0`,
+  ],
+  [
+    "a group without a free priority",
+    [gw3, gw4, assignGroup, setGw1("HA_Chassis", { priority: 32767 })],
+    null,
+  ],
+  ["a group with a drained member", [gw3, gw4, assignGroup, drain("gw1")], null],
+  ["a shared group", [gw3, gw4, assignGroup, ...shareGroup], null],
+])("the standby of a port with %s ranks last, or gets no command", (_, mutations, command) => {
+  const { zone, port } = loadAz1(...mutations);
+  const placeholders = command?.match(/CHASSIS/)?.slice();
+  expect(suggestStandby(zone, port, "add")).toEqual(
+    command === null ? "add" : { text: "add", argv: command.split(" "), placeholders },
+  );
 });
 
 test("the operator chooses the gateway of a port that is not a transit port", () => {
@@ -152,7 +199,7 @@ test.each<[string, Mutation[], boolean, string[]]>([
     "replaced in its group under the condition of the removal",
     [gw3, assignGroup],
     false,
-    [`ovn-nbctl ha-chassis-group-add-chassis group1 CHASSIS 0 -- ${LEAVE_GROUP}`],
+    [`ovn-nbctl ha-chassis-group-add-chassis group1 CHASSIS 1 -- ${LEAVE_GROUP}`],
   ],
   ["left in a shared group", [gw3, assignGroup, ...shareGroup], true, [REPLACE_GROUP]],
 ])("a gateway is %s", (_, mutations, keepsGateway, expected) => {

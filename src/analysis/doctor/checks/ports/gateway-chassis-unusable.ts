@@ -1,11 +1,13 @@
 import { defineCheck } from "#analysis/doctor/model/check";
-import { addCondition } from "#analysis/fixes/fixes";
+import { addCondition, ovnCtlFix } from "#analysis/fixes/fixes";
 import { replaceGatewaysFixes } from "#analysis/fixes/gateway-fixes";
 import { describeUnusableChassis } from "#core/model/gateways/chassis";
 import { findActiveGateway, listAssignedGateways } from "#core/model/gateways/gateways";
 import type { ZoneView } from "#core/model/index";
 import { isLocalChassis, routerPortRef } from "#core/model/index";
 import type { LogicalRouterPort } from "#core/schema/nb";
+import type { Fix } from "#core/util/problem";
+import { suggestArgv } from "#core/util/suggested-commands";
 import { findUnusableGatewayFault } from "#deployment/gateways/port-outages";
 import { listInterconnectionPorts } from "#deployment/ports/resolved-ports";
 
@@ -24,14 +26,19 @@ export const gatewayChassisUnusable = defineCheck({
     for (const router of view.nb.Logical_Router)
       for (const port of listInterconnectionPorts(view, router)) {
         const gateways = listAssignedGateways(view, port);
-        const unusable = gateways.flatMap(({ chassis }) => {
+        const unusable = gateways.flatMap(({ chassis, isDrained }) => {
           const reason = describeUnreportedFault(view, port, chassis);
-          return reason === null ? [] : { chassis, reason };
+          return reason === null ? [] : { chassis, reason, isDrained };
         });
         const hasUsable = unusable.length < gateways.length;
-        for (const { chassis, reason } of unusable) {
+        for (const { chassis, reason, isDrained } of unusable) {
           const cause = findUnusableGatewayFault(zone, chassis);
-          const condition = `${chassis} will not become an interconnection gateway of this zone`;
+          // ovn-controller removes its chassis from SB when it stops.
+          const isInMaintenance = isDrained && !view.sbIndexes.chassisByName.has(chassis);
+          const condition = isInMaintenance
+            ? `${chassis} is retired for good`
+            : `${chassis} will not become an interconnection gateway of this zone`;
+          const removal = replaceGatewaysFixes(zone, port, [chassis], hasUsable);
           yield {
             zone: zone.name,
             severity: hasUsable ? "warning" : "error",
@@ -39,14 +46,24 @@ export const gatewayChassisUnusable = defineCheck({
             rows: [routerPortRef(port)],
             ...(cause && { causedBy: [cause] }),
             key: [routerPortRef(port), chassis],
-            fix: replaceGatewaysFixes(zone, port, [chassis], hasUsable).map((fix) =>
-              addCondition(fix, condition),
-            ),
+            fix: [
+              ...(isInMaintenance ? finishMaintenanceFixes(zone.name, chassis) : []),
+              ...removal.map((fix) => addCondition(fix, condition)),
+            ],
           };
         }
       }
   },
 });
+
+/** Returns a drained gateway to service. Its hostname is unknown while it is missing from SB. */
+function finishMaintenanceFixes(zone: string, chassis: string): Fix[] {
+  const condition = `the maintenance of ${chassis} is finished`;
+  return [
+    ovnCtlFix(zone, chassis, ["start_controller"], condition),
+    { zone: null, argv: suggestArgv("gateway", "undrain", chassis), condition },
+  ];
+}
 
 /**
  * Returns the reason why a chassis cannot serve a transit port. Returns null if the chassis is usable or if

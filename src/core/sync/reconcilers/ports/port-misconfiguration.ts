@@ -1,3 +1,4 @@
+import { FIRST_GATEWAY_PRIORITY } from "#core/model/gateways/gateways";
 import type { ZoneView } from "#core/model/index";
 import { switchPortRef } from "#core/model/index";
 import { findGatewayFault, findRouterLinkFault } from "#core/model/routing/router-link-faults";
@@ -33,7 +34,7 @@ export function reportPortMisconfiguration(
   const advice = {
     "no-southbound-port-binding": "check that ovn-northd is running",
     "gateway-router": null,
-    "no-gateway-chassis": `ovn-nbctl lrp-set-gateway-chassis ${decidedBy.name} <CHASSIS>`,
+    "no-gateway-chassis": `ovn-nbctl lrp-set-gateway-chassis ${decidedBy.name} <CHASSIS> ${FIRST_GATEWAY_PRIORITY}`,
     "gateway-not-bound": "check that the chassis are running (ovn-sbctl show)",
     "gateway-not-interconn":
       "on that chassis, run ovs-vsctl set Open_vSwitch . external_ids:ovn-is-interconn=true",

@@ -140,7 +140,7 @@ export const GATEWAY_PORT_CASES: readonly CheckCase[] = [
     mutate: setGateway("lr1-ts1", "gw9"),
     findings: ["IC0415 error"],
     fix: [
-      "az1: ovn-nbctl lrp-set-gateway-chassis lr1-ts1 gw1 0 ?",
+      "az1: ovn-nbctl lrp-set-gateway-chassis lr1-ts1 gw1 1 ?",
       `az1: ovn-nbctl remove Logical_Router_Port lr1-ts1 gateway_chassis ${nbUuid("Gateway_Chassis", "lr1-ts1-gw9")} ?`,
     ],
     nearMiss: setGateway("lr1-ls1", "gw9"),
@@ -151,7 +151,7 @@ export const GATEWAY_PORT_CASES: readonly CheckCase[] = [
     mutate: setGroup("gw2"),
     findings: ["IC0415 error"],
     fix: [
-      "az1: ovn-nbctl ha-chassis-group-add-chassis group1 gw1 0 ?",
+      "az1: ovn-nbctl ha-chassis-group-add-chassis group1 gw1 1 ?",
       "az1: ovn-nbctl ha-chassis-group-remove-chassis group1 gw2 ?",
     ],
     nearMiss: setGroup("gw1"),
@@ -161,7 +161,7 @@ export const GATEWAY_PORT_CASES: readonly CheckCase[] = [
     mutate: addHypervisor,
     findings: ["IC0415 error"],
     fix: [
-      "az1: ovn-nbctl lrp-set-gateway-chassis lr1-ts1 gw1 0 ?",
+      "az1: ovn-nbctl lrp-set-gateway-chassis lr1-ts1 gw1 1 ?",
       `az1: ovn-nbctl remove Logical_Router_Port lr1-ts1 gateway_chassis ${nbUuid("Gateway_Chassis", "lr1-ts1-hv")} ?`,
     ],
     // IC0405 reports the active chassis.

@@ -142,7 +142,7 @@ export const PORT_CASES: readonly CheckCase[] = [
     code: "IC0403",
     mutate: (fixture) => fixture.drop("az1.sb", "Port_Binding", "cr-lr1-ts1"),
     findings: ["IC0206 warning", "IC0403 error"],
-    fix: ["az1: ovn-nbctl lrp-set-gateway-chassis lr1-ts1 gw1"],
+    fix: ["az1: ovn-nbctl lrp-set-gateway-chassis lr1-ts1 gw1 20"],
     isAutomatic: true,
     nearMiss: noChange,
   },
@@ -150,7 +150,7 @@ export const PORT_CASES: readonly CheckCase[] = [
     code: "IC0404",
     mutate: (fixture) => fixture.set("az1.sb", "Port_Binding", "cr-lr1-ts1", { chassis: null }),
     findings: ["IC0206 warning", "IC0404 error"],
-    fix: ["az1: ovn-nbctl lrp-set-gateway-chassis lr1-ts1 gw1"],
+    fix: ["az1: ovn-nbctl lrp-set-gateway-chassis lr1-ts1 gw1 20"],
     nearMiss: noChange,
   },
   {
@@ -173,7 +173,7 @@ export const PORT_CASES: readonly CheckCase[] = [
     findings: ["IC0206 warning", "IC0406 error"],
     fix: [
       `az1: ovn-nbctl remove Logical_Router lr1 options chassis ?`,
-      "az1: ovn-nbctl lrp-set-gateway-chassis lr1-ts1 gw1 ?",
+      "az1: ovn-nbctl lrp-set-gateway-chassis lr1-ts1 gw1 20 ?",
     ],
     nearMiss: (fixture) =>
       fixture.add("az1.nb", "Logical_Router", { name: "edge", options: { chassis: "gw1" } }),

@@ -195,7 +195,7 @@ export const TRAFFIC_LOSS_CASES: readonly CheckCase[] = [
     findings: ["IC0206 warning", "IC0405 error"],
     fix: [
       "az1: ovs-vsctl set Open_vSwitch . external_ids:ovn-is-interconn=true ?",
-      "az1: ovn-nbctl lrp-set-gateway-chassis lr1-ts1 gw1 0 ?",
+      "az1: ovn-nbctl lrp-set-gateway-chassis lr1-ts1 gw1 1 ?",
       `az1: ovn-nbctl remove Logical_Router_Port lr1-ts1 gateway_chassis ${nbUuid("Gateway_Chassis", "lr1-ts1-gw1b")} ?`,
     ],
     nearMiss: failOver,
@@ -247,7 +247,7 @@ export const TRAFFIC_LOSS_CASES: readonly CheckCase[] = [
     mutate: setGateways("lr1-ls1", "gw2"),
     findings: ["IC0209 error", "IC0417 error"],
     fix: [
-      `az1: ovn-nbctl lrp-set-gateway-chassis lr1-ls1 CHASSIS 0 -- remove Logical_Router_Port lr1-ls1 gateway_chassis ${nbUuid("Gateway_Chassis", "lr1-ls1-gw2")} ?`,
+      `az1: ovn-nbctl lrp-set-gateway-chassis lr1-ls1 CHASSIS 1 -- remove Logical_Router_Port lr1-ls1 gateway_chassis ${nbUuid("Gateway_Chassis", "lr1-ls1-gw2")} ?`,
     ],
     nearMiss: setGateways("lr1-ts1", "gw2"),
     nearMissFindings: ["IC0415 error"],
