@@ -276,7 +276,7 @@ export const FAULT_CATALOG: Readonly<Record<FaultKind, CatalogEntry>> = {
     verdict: "broken",
     subject: "tenant",
     code: "IC0650",
-    text: "A MAC binding of a transit port has another MAC than the port that owns the address.",
+    text: "A MAC binding of a router port has another MAC than the port that owns the address.",
     fix: deleteMacBindingFixes,
   },
   "policy-diverts": {

@@ -5,11 +5,11 @@ import { memoizePerPass } from "#core/model/index";
 import { hostKey } from "#core/net/port-addresses";
 import type { Address } from "#core/net/prefix";
 import { formatAddress } from "#core/net/prefix";
-import { PEER_OPTION } from "#core/schema/keys/index";
+import { DATAPATH_ROUTER_KEY, PEER_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouterPort } from "#core/schema/nb";
-import type { PortBinding } from "#core/schema/sb";
+import type { DatapathBinding, PortBinding } from "#core/schema/sb";
 
-/** The SB tables of which only the rows of transit ports are read. */
+/** The SB tables of which only the rows of some router ports are read; see `listLinkRouterPorts`. */
 export const MAC_BINDING_TABLES = ["MAC_Binding", "Static_MAC_Binding"] as const;
 
 /** Checks whether a table is one of `MAC_BINDING_TABLES`. */
@@ -17,17 +17,32 @@ export function isMacBindingTable(table: string): boolean {
   return MAC_BINDING_TABLES.some((name) => name === table);
 }
 
-/** Lists the names of the router ports on a switch, given its port bindings, if the switch leads to another zone. */
-export function listTransitRouterPorts(ports: readonly PortBinding[]): string[] {
-  return ports.some(({ type }) => type === "remote")
-    ? ports.flatMap((port) => PEER_OPTION.get(port) ?? [])
-    : [];
-}
+/** The types of the ports that connect a switch to a physical network. */
+const PHYSICAL_PORT_TYPES = ["localnet", "l2gateway", "vtep"];
 
-/** Applies `listTransitRouterPorts` to all switches of an SB, and sorts the names. */
-export function listZoneTransitRouterPorts(sb: Pick<RowSource<Schemas["sb"]>, "table">): string[] {
-  const links = sb.table("Port_Binding").indexBy("datapath of a link", getLinkDatapath);
-  return [...links.keys()].flatMap((uuid) => listTransitRouterPorts(links.find(uuid))).sort();
+/** The types of the port bindings on which `listLinkRouterPorts` depends. */
+export const LINK_PORT_TYPES = ["remote", "patch", "l3gateway", ...PHYSICAL_PORT_TYPES];
+
+/**
+ * Lists the sorted names of the router ports whose MAC bindings are read. Their switch leads to another zone, or
+ * connects several routers. A switch that may lead to a provider network does not count as a link between routers,
+ * because a router can have thousands of bindings there.
+ */
+export function listLinkRouterPorts(sb: Pick<RowSource<Schemas["sb"]>, "table">): string[] {
+  const index = sb.table("Port_Binding").indexBy("datapath of a link", getLinkDatapath);
+  const groups = [...index.keys()].map((uuid) => index.find(uuid));
+  const datapathByPort = new Map(groups.flat().map((port) => [port.logical_port, port.datapath]));
+  const isRouter = (uuid: DatapathBinding["_uuid"]) =>
+    DATAPATH_ROUTER_KEY.has(sb.table("Datapath_Binding").get(uuid));
+  return groups
+    .flatMap((ports) => {
+      const peers = ports.flatMap((port) => PEER_OPTION.get(port) ?? []);
+      if (ports.some(({ type }) => type === "remote")) return peers;
+      if (ports.some(({ type }) => PHYSICAL_PORT_TYPES.includes(type))) return [];
+      const neighbors = new Set(peers.flatMap((name) => datapathByPort.get(name) ?? []));
+      return neighbors.size > 1 && [...neighbors].every(isRouter) ? peers : [];
+    })
+    .sort();
 }
 
 /** Returns undefined for a VM port, which keeps most rows out of the index. */
@@ -36,7 +51,7 @@ function getLinkDatapath({ type, datapath }: PortBinding) {
 }
 
 /**
- * Finds the binding that a transit port uses for an address. A learned binding takes precedence over a static one
+ * Finds the binding that a router port uses for an address. A learned binding takes precedence over a static one
  * without `override_dynamic_mac` (ovn-nb(5), Static_MAC_Binding).
  */
 export function findMacBinding(

@@ -69,8 +69,8 @@ export const MAX_DUMP_ATTEMPTS = 3;
 
 /**
  * Reads one consistent state of a database. Large tables are read in parts, from an up-to-date follower if possible. Of
- * the MAC bindings in SB, only those of transit ports are read, separately, as are the Chassis_Private rows of
- * gateways. Connection and server errors are returned as
+ * the MAC bindings in SB, only those of links between routers are read, separately, as are the Chassis_Private rows
+ * of gateways. Connection and server errors are returned as
  * a `DumpFailure`, not thrown, as is an IC database whose remotes belong to different clusters.
  *
  * @param remotes comma-separated remotes, as in ovsdb(7), "Connection Methods"

@@ -1,13 +1,13 @@
 /**
- * Reads the MAC bindings of transit ports, and the Chassis_Private rows of gateways. The other rows of these tables are
- * never read: an SB can have 100,000s of bindings, and the rows of hypervisors change often.
+ * Reads the MAC bindings of links between routers, and the Chassis_Private rows of gateways. The other rows of these
+ * tables are never read: an SB can have 100,000s of bindings, and the rows of hypervisors change often.
  */
 
 import type { OvsSchema, Replica, TableRequests, WaitOptions } from "ovsdb-client-ts";
 import { waitFor } from "ovsdb-client-ts/internal";
 import { isIcGateway } from "#core/model/gateways/chassis";
 import type { Schemas } from "#core/model/index";
-import { listZoneTransitRouterPorts, MAC_BINDING_TABLES } from "../ports/mac-bindings.ts";
+import { LINK_PORT_TYPES, listLinkRouterPorts, MAC_BINDING_TABLES } from "../ports/mac-bindings.ts";
 
 /** The SB tables whose rows `followRows` selects. */
 export const FOLLOWED_TABLES: readonly string[] = [...MAC_BINDING_TABLES, "Chassis_Private"];
@@ -20,14 +20,15 @@ export const FOLLOWED_REQUESTS: TableRequests<OvsSchema> = Object.fromEntries(
 /** The requests for the rows from which `followRows` takes the names of the ports and gateways. */
 export const SELECTING_REQUESTS: TableRequests<OvsSchema> = {
   Chassis: { columns: ["name", "other_config"] },
+  Datapath_Binding: { columns: ["external_ids"] },
   Port_Binding: {
-    columns: ["type", "datapath", "options"],
-    where: ["remote", "patch", "l3gateway"].map((type) => ["type", "==", type]),
+    columns: ["logical_port", "type", "datapath", "options"],
+    where: LINK_PORT_TYPES.map((type) => ["type", "==", type]),
   },
 };
 
 /**
- * Keeps the monitor conditions of an SB replica equal to its transit ports and gateways. A monitor evaluates all
+ * Keeps the monitor conditions of an SB replica equal to its links between routers and its gateways. A monitor evaluates all
  * conditions in one scan of the table, whereas `select` needs a scan for each port.
  *
  * @returns a function that waits until the replica has the rows of its current ports and gateways
@@ -36,10 +37,13 @@ export function followRows(replica: Replica): (limits: WaitOptions) => Promise<v
   let requested = JSON.stringify([[], []]);
   let acknowledged = Promise.resolve();
   replica.subscribe((changes) => {
-    // A VM port has an empty type, and never adds or removes a transit port.
+    // A VM port has an empty type, and never adds or removes a link.
     const changesNames = () =>
       [...changes].some(
-        ({ table, old, new: row }) => table === "Chassis" || (table === "Port_Binding" && (row ?? old)?.type),
+        ({ table, old, new: row }) =>
+          table === "Chassis" ||
+          table === "Datapath_Binding" ||
+          (table === "Port_Binding" && (row ?? old)?.type),
       );
     if (!changes.initial && !changesNames()) return;
     const [ports, gateways] = listMonitoredNames(replica);
@@ -60,7 +64,7 @@ function listMonitoredNames(replica: Replica): [ports: string[], gateways: strin
   // The cast is safe because the replica was created from the SB schema.
   const sb = replica as unknown as Replica<Schemas["sb"]>;
   const gateways = [...sb.table("Chassis")].filter(isIcGateway).map(({ name }) => name);
-  return [listZoneTransitRouterPorts(sb), gateways.sort()];
+  return [listLinkRouterPorts(sb), gateways.sort()];
 }
 
 /** Applies limits to the result of `Replica.setConditions`. */

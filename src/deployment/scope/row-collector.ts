@@ -25,6 +25,7 @@ import {
   DATAPATH_SWITCH_KEY,
   NEUTRON_PORT_NAME_KEY,
   NEUTRON_ROUTER_NAME_KEY,
+  PEER_OPTION,
   PORT_ROUTER_KEY,
   REQUESTED_CHASSIS_OPTION,
   ROUTER_PORT_OPTION,
@@ -39,7 +40,7 @@ import { listLocalNames } from "#core/util/local-names";
 import { getOrCreate } from "#core/util/maps";
 import { listImpliedSwitchNames } from "../names/port-naming.ts";
 import { expandTransitName } from "../names/transit-names.ts";
-import { listTransitRouterPorts, MAC_BINDING_TABLES } from "../ports/mac-bindings.ts";
+import { MAC_BINDING_TABLES } from "../ports/mac-bindings.ts";
 import type { DomainSelector } from "../state/deployment-scope.ts";
 import type { DeploymentState } from "../state/deployment-state.ts";
 import { listExternalNeighbors } from "./external-neighbors.ts";
@@ -576,7 +577,8 @@ export class RowCollector {
           sb.select("Learned_Route", row);
         const ports = sb.list("Port_Binding", "datapath", datapath._uuid);
         for (const row of ports) if (!foreign.has(row.logical_port)) sb.select("Port_Binding", row);
-        for (const port of listTransitRouterPorts(ports))
+        // The source has only the MAC bindings of links between routers.
+        for (const port of "acls" in owner ? ports.flatMap((row) => PEER_OPTION.get(row) ?? []) : [])
           for (const table of MAC_BINDING_TABLES)
             for (const row of sb.list(table, "logical_port", port)) sb.select(table, row);
       }

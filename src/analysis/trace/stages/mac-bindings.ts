@@ -28,7 +28,8 @@ interface RouterHop {
 
 /**
  * Reports a binding that contradicts the owner of a next hop. A transit switch carries no gratuitous ARP, and bindings
- * do not age by default, so a binding outlives a change of the owner's MAC (observed in 26.03.1).
+ * do not age by default, so a binding outlives a change of the owner's MAC (observed in 26.03.1). The same holds between
+ * two routers of a zone if the sender has `dynamic_neigh_routers`.
  */
 export function checkMacBinding(
   deployment: DeploymentState,
@@ -46,7 +47,7 @@ export function checkMacBinding(
   if (hasMac(owner, mac) || hasMac(original, mac)) return trace;
   // Another receiver may forward the packet, and ovn-northd resolves some NAT addresses within a zone.
   const certain =
-    owner.port.type === "remote" &&
+    (owner.port.type === "remote" || findStaticNeighbor(view, ls, nexthop)?.type === "router") &&
     !listSwitchPorts(view, ls).some(
       (port) => port.addresses.includes("unknown") || hasMac({ view, port }, mac),
     );
@@ -93,7 +94,7 @@ export function needsArp(trace: TraceState, hop: RouterHop): boolean {
 
 /**
  * Checks the ACLs at one end of an ARP exchange. Each end sends and receives a packet, so all stages apply (observed in
- * 23.03.1 and 26.03.1). The loss is not certain, because only the bindings of transit ports are read.
+ * 23.03.1 and 26.03.1). The loss is not certain, because only the bindings of links between routers are read.
  */
 export function checkArpAcls(
   trace: TraceState,

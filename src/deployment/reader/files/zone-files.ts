@@ -7,7 +7,7 @@ import { listLocalGatewayNames } from "#core/model/zone/local-gateways";
 import { MONITOR_MAC_OPTION } from "#core/schema/keys/index";
 import { groupByKeys } from "#core/util/group-by";
 import type { ZoneLiveness } from "#deployment/liveness/liveness";
-import { listZoneTransitRouterPorts, MAC_BINDING_TABLES } from "#deployment/ports/mac-bindings";
+import { listLinkRouterPorts, MAC_BINDING_TABLES } from "#deployment/ports/mac-bindings";
 import type { DatabaseDump, DumpResult } from "#deployment/state/database-dump";
 import { createAbsentDatabase, filterDump, isDatabaseDump, loadDump } from "#deployment/state/database-dump";
 import type { ZoneDumps } from "#deployment/state/deployment-state";
@@ -83,12 +83,12 @@ function findNbOf(dump: DatabaseDump, nbFiles: readonly NbFile[]): DatabaseDump 
 }
 
 /**
- * Removes the MAC bindings of all ports other than transit ports. A read of live databases omits them too,
+ * Removes the MAC bindings that are not on a link between routers. A read of live databases omits them too,
  * and both sources must give the same result.
  */
 function omitLocalMacBindings(dump: DatabaseDump): DatabaseDump {
-  const sb = loadDump(SCHEMAS.sb, selectTables(dump, "Port_Binding"));
-  const where = { column: "logical_port", values: listZoneTransitRouterPorts(sb) };
+  const sb = loadDump(SCHEMAS.sb, selectTables(dump, "Datapath_Binding", "Port_Binding"));
+  const where = { column: "logical_port", values: listLinkRouterPorts(sb) };
   const tables = { ...dump.tables };
   for (const name of MAC_BINDING_TABLES)
     if (tables[name] !== undefined) tables[name] = applyRowSelection(tables[name], { columns: true, where });

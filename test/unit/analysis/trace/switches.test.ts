@@ -326,7 +326,7 @@ testTraces([
     "a stale binding for a local router, with dynamic_neigh_routers",
     staleNeighbor("true"),
     "vm2 lr3",
-    "wrong-mac-binding?",
+    "wrong-mac-binding",
   ],
   [
     "a localnet port on the transit switch, next to an unread zone",
