@@ -6,6 +6,7 @@
 import { findIntendedPort } from "#analysis/routing/edge-networks";
 import type { Fault } from "#core/model/diagnostics/faults";
 import { listOwnStaticRoutes, listRouterPorts, staticRouteRef } from "#core/model/index";
+import { describeIgnoredRoute } from "#core/model/routing/next-hops";
 import type { Prefix } from "#core/net/prefix";
 import { clearHostBits, formatPrefix, parseNexthop, parseRoutePrefix } from "#core/net/prefix";
 import type { DomainRouter, DomainState } from "./domains.ts";
@@ -19,18 +20,14 @@ export function listIgnoredDestinations(domain: DomainState, { zone, view, route
   const ports = listRouterPorts(view, router);
   const found = new Map<string, { prefix: Prefix; key: string; fault: Fault }>();
   for (const route of listOwnStaticRoutes(view, router)) {
-    const { ip_prefix, nexthop, policy, output_port } = route;
+    const { ip_prefix, nexthop, policy } = route;
     const parsed = parseRoutePrefix(ip_prefix);
     if (parsed === null || parsed.length === 0 || policy === "src-ip") continue;
     if (parseNexthop(nexthop) === null || findIntendedPort(view, ports, route) !== undefined) continue;
     if (isTransitAddress(domain, nexthop)) continue;
     const prefix = clearHostBits(parsed);
     const key = formatPrefix(prefix);
-    const reason =
-      output_port === null
-        ? `next hop ${nexthop} is on none of its networks`
-        : `it has no port ${output_port}`;
-    const text = `router ${router.name} ignores its route to ${key}, because ${reason}`;
+    const text = `router ${router.name} ignores its route to ${key}, because ${describeIgnoredRoute(view, router, route)}`;
     found.set(key, { prefix, key, fault: { cause: "no-route", zone, row: staticRouteRef(route), text } });
   }
   return [...found.values()];

@@ -9,12 +9,28 @@ import { isSeparateTable, lookupCoveringRoutes, lookupRoutes } from "#analysis/r
 import { hasTransitPort } from "#analysis/routing/transit-routes";
 import { isInCategory } from "#core/model/diagnostics/fault-kinds";
 import type { RowRef, ZoneView } from "#core/model/index";
-import { memoizeByIdentity } from "#core/model/index";
+import {
+  listStaticRoutes,
+  memoizeByIdentity,
+  memoizePerPass,
+  normalizeRouteName,
+  staticRouteRef,
+} from "#core/model/index";
+import { DISCARD_NEXTHOP, describeIgnoredRoute, findOutputPort } from "#core/model/routing/next-hops";
 import { isOnTransitSwitch } from "#core/model/transit/transit-ports";
 import { findPortSwitch, hasLocalnetPort } from "#core/model/workloads/switch-ports";
-import { formatAddress, isSameAddress, parsePrefix, toHostPrefix } from "#core/net/prefix";
+import type { Address } from "#core/net/prefix";
+import {
+  formatAddress,
+  isSameAddress,
+  parsePrefix,
+  parseRoutePrefix,
+  prefixContains,
+  toHostPrefix,
+} from "#core/net/prefix";
 import { ROUTE_TABLE_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter } from "#core/schema/nb";
+import { compareNatural } from "#core/util/natural-order";
 import { findDivertingOverlap } from "#deployment/domains/network-overlaps";
 import { listRowTenantPorts } from "#deployment/domains/tenant-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
@@ -120,12 +136,44 @@ function findMissedRoute(
   if (!usesAggregate && getPrefixLength(covering ?? "") < getPrefixLength(prefix)) {
     const rule = policy === undefined ? `route ${route.network}` : "a reroute policy";
     const where = table === "" ? "" : ` in route table ${table}`;
-    const text = `router ${router.name} has no route to ${prefix} of zone ${owner}${where}, so ${rule} sends the packet to ${step.nexthop}`;
+    const minLength = covering === undefined ? 0 : getPrefixLength(covering) + 1;
+    const lack =
+      findIgnoredRoute(view, router, packet.destination, table, minLength)?.text ??
+      `router ${router.name} has no route to ${prefix} of zone ${owner}${where}`;
+    const text = `${lack}, so ${rule} sends the packet to ${step.nexthop}`;
     return { ...common, cause: "no-route", text, row: step.row };
   }
   if (policy === undefined || best?.port == null || !isOnTransitSwitch(view, best.port)) return null;
   const text = `a policy on router ${router.name} overrides the route to ${prefix} of zone ${owner} and sends the packet to ${step.nexthop}: ${policy.name}`;
   return { ...common, cause: "policy-diverts", text, row: policy };
+}
+
+const listIgnoredRoutes = memoizePerPass((view: ZoneView, router: LogicalRouter) =>
+  listStaticRoutes(view, router)
+    .filter((route) => route.policy !== "src-ip" && route.nexthop !== DISCARD_NEXTHOP)
+    .filter((route) => findOutputPort(view, router, route) === undefined)
+    .flatMap((route) => {
+      const prefix = parseRoutePrefix(route.ip_prefix);
+      return prefix === null ? [] : { route, prefix };
+    })
+    .sort((a, b) => b.prefix.length - a.prefix.length || compareNatural(a.route.nexthop, b.route.nexthop)),
+);
+
+/** Finds the most specific route to an address that NB has, but ovn-northd ignores. `text` gives the reason. */
+export function findIgnoredRoute(
+  view: ZoneView,
+  router: LogicalRouter,
+  destination: Address,
+  table: string,
+  minLength = 0,
+): { readonly row: RowRef; readonly text: string } | undefined {
+  const route = listIgnoredRoutes(view, router).find(
+    ({ route, prefix }) =>
+      route.route_table === table && prefix.length >= minLength && prefixContains(prefix, destination),
+  )?.route;
+  if (route === undefined) return undefined;
+  const text = `router ${router.name} ignores its route to ${normalizeRouteName(route.ip_prefix)}, because ${describeIgnoredRoute(view, router, route)}`;
+  return { row: staticRouteRef(route), text };
 }
 
 /** Checks whether the zones offer a route only for other named route tables, so that `table` is not meant to learn it. */

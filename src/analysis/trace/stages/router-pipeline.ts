@@ -6,6 +6,7 @@ import { isAggregateDiscard } from "#analysis/routing/aggregate-discards";
 import { isEcho } from "#analysis/routing/packet";
 import type { ForwardingChoice } from "#analysis/routing/route-lookup";
 import { hasRouteTable, lookupRoutes } from "#analysis/routing/route-lookup";
+import { hasTransitPort } from "#analysis/routing/transit-routes";
 import { findRedirectBinding, findRedirectChassis, getPinnedChassis } from "#core/model/gateways/chassis";
 import type { RowRef, ZoneView } from "#core/model/index";
 import {
@@ -49,7 +50,7 @@ import {
 import { checkAddedRoutes } from "./added-routes.ts";
 import { bypassTranslation, findTranslatingRow } from "./connections.ts";
 import { findMatchingVip, lacksBackend } from "./load-balancers.ts";
-import { explainMissingRoute, isForOtherTables } from "./missed-routes.ts";
+import { explainMissingRoute, findIgnoredRoute, isForOtherTables } from "./missed-routes.ts";
 import { hasNatAddress, listLoadBalancerPorts, translateOnEgress, translateOnIngress } from "./nat.ts";
 import { applyPolicies } from "./router-policies.ts";
 import { checkOutputPort, checkSettings, reportUnsupported } from "./unsupported-settings.ts";
@@ -129,6 +130,10 @@ export function routePacket(
     if (skipped !== null) return endTrace(skipped);
     const bfdDown = findBfdDownRoute(view, router, packet.destination);
     if (bfdDown !== undefined) return endTrace(reportBfdDown(now, router, bfdDown));
+    const ignored = findIgnoredRoute(view, router, packet.destination, table);
+    // A router without a transit port relies on its static routes, so the exchange of routes explains nothing.
+    if (ignored !== undefined && !hasTransitPort(view, router))
+      return endTrace(addObstacle(now, { cause: "no-route", ...ignored }));
     const explanation = explainMissingRoute(deployment, name, router.name, destination, now.addressee);
     const isInMainTable = table !== "" && lookupRoutes(view, router, packet, "").length > 0;
     // A learned connected route applies to all route tables, but the aggregate that replaces it does not.
@@ -145,7 +150,7 @@ export function routePacket(
           row: port === null || isIntended ? row : routerPortRef(port),
         }),
       );
-    const text = `router ${router.name} has no route to ${destination}`;
+    const text = ignored?.text ?? `router ${router.name} has no route to ${destination}`;
     return endTrace(addObstacle(now, { cause: "no-route", text, row, explanation }));
   }
   return applyPolicies(now, router, port, choices).flatMap(({ trace: branch, legs }) =>

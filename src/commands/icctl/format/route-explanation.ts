@@ -160,11 +160,14 @@ function describeLeftoverRoutes(routers: readonly RouterOutcome[]): string {
 
 /** Lists the routers that have learned the route but do not use it to forward traffic. */
 function formatUnusedRouteSuffix(routers: readonly RouterOutcome[]): string {
-  const isUnused = ({ bestRoute }: RouterOutcome) => {
-    const learned = bestRoute?.candidates.filter(({ kind }) => kind === "learned") ?? [];
-    return learned.length > 0 && learned.every(({ best }) => !best);
-  };
-  const unused = routers.filter(isUnused);
+  const listLearned = ({ bestRoute }: RouterOutcome) =>
+    bestRoute?.candidates.filter(({ kind }) => kind === "learned") ?? [];
+  const isUnused = (router: RouterOutcome) =>
+    listLearned(router).length > 0 && listLearned(router).every(({ best }) => !best);
+  // Such a router may have no other path.
+  const isIgnored = (router: RouterOutcome) => listLearned(router).every(({ port }) => port === null);
+  const ignored = routers.filter((router) => isUnused(router) && isIgnored(router)).map(formatRouterName);
+  const unused = routers.filter((router) => isUnused(router) && !isIgnored(router));
   const partly = routers.filter((router) => !isUnused(router) && router.overrides.length > 0);
   const isOnly = routers.filter(({ state }) => state === "learned").length === 1;
   const formatClause = (some: readonly RouterOutcome[], what: string) => {
@@ -173,7 +176,9 @@ function formatUnusedRouteSuffix(routers: readonly RouterOutcome[]): string {
     const verb = isOnly || some.length === 1 ? "forwards" : "forward";
     return `, ${subject} ${verb} ${what} on another path`;
   };
-  return formatClause(unused, "the traffic") + formatClause(partly, "some traffic");
+  const ignoredClause =
+    ignored.length === 0 ? "" : `, but ovn-northd ignores it on ${formatTruncatedNames(ignored)}`;
+  return ignoredClause + formatClause(unused, "the traffic") + formatClause(partly, "some traffic");
 }
 
 function describeRejection({ paths, routers }: RouteExplanation): string {

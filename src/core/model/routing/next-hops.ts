@@ -114,6 +114,22 @@ export function findOutputPort(
   return selectUsablePort(listRouterPorts(view, router), route);
 }
 
+/** Describes why `findOutputPort` finds no port for a route. The result is a clause about the route's router. */
+export function describeIgnoredRoute(
+  view: ZoneView,
+  router: LogicalRouter,
+  route: LogicalRouterStaticRoute,
+): string {
+  const { nexthop, output_port: name } = route;
+  const port = selectOutputPort(listRouterPorts(view, router), route);
+  if (port === undefined)
+    return name === null ? `next hop ${nexthop} is on none of its networks` : `it has no port ${name}`;
+  if (findDownBfdSession(view, route) !== undefined) return `the BFD session with ${nexthop} is down`;
+  return hasUnsupportedFamily(view, route)
+    ? `ovn-northd ${detectNorthdRelease(view).release} does not support a next hop of the other address family (${nexthop})`
+    : `port ${port.name} has no IPv4 address from which to reach next hop ${nexthop}`;
+}
+
 /** Like `selectOutputPort`, but the port must have an address of the next hop's family. */
 export function selectUsablePort(ports: readonly LogicalRouterPort[], route: NexthopColumns) {
   const port = selectOutputPort(ports, route);

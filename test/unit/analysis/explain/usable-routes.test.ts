@@ -5,6 +5,7 @@ import { formatRouteVerdict, suggestRouteCommands } from "#commands/icctl/format
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { setPortOptions } from "../doctor/cases/mutations.ts";
 import { DeploymentFixture } from "../doctor/deployment-fixture.ts";
+import { setRelease } from "../trace/scenarios.ts";
 
 test.each([
   ["Logical_Router_Port", "lr1-ts1"],
@@ -40,4 +41,19 @@ test("a learned route whose BFD session is down is rejected", () => {
   expect(formatRouteVerdict(found)).toBe(
     "10.0.2.0/24 from az2/lr2 is not usable by az1/lr1: learned-route-bfd-down (BFD 169.254.100.2).",
   );
+});
+
+test("a learned route that ovn-northd ignores is not described as replaced by another path", () => {
+  const fixture = new DeploymentFixture();
+  setRelease(1, "24.03.9")(fixture);
+  fixture.set("az1.nb", "Logical_Router_Static_Route", "10.0.2.1/24", {
+    nexthop: "fe80::2",
+    output_port: "lr1-ts1",
+  });
+  const found = explainRoute(new DeploymentState(fixture.dumps), {
+    text: "10.0.2.0/24",
+    from: null,
+    to: null,
+  });
+  expect(formatRouteVerdict(found)).toContain("is learned by az1/lr1, but ovn-northd ignores it on az1/lr1.");
 });

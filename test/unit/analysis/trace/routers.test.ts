@@ -2,6 +2,7 @@
 import { expect, test } from "vitest";
 import {
   addNb,
+  addNeighborRouter,
   addRoutes,
   addSwitchPorts,
   configureChassis,
@@ -254,6 +255,31 @@ testMessages([
     "vm1 vm2",
     "router lr1 has no route to 10.0.2.10",
   ],
+  [
+    [onlyRoutes(route("0.0.0.0/0", "203.0.113.1"), route(NET2, "203.0.113.2"))],
+    "vm1 vm2",
+    `router lr1 ignores its route to ${NET2}, because next hop 203.0.113.2 is on none of its networks`,
+  ],
+  [
+    [onlyRoutes(route(NET2, LR2, { output_port: "gone" }))],
+    "vm1 vm2",
+    `router lr1 ignores its route to ${NET2}, because it has no port gone`,
+  ],
+  [
+    [onlyRoutes(route(NET2, "fe80::2", { output_port: "lr1-ts1" })), setRelease(1, "24.03.9")],
+    "vm1 vm2",
+    `router lr1 ignores its route to ${NET2}, because ovn-northd 24.03 does not support a next hop of the other address family (fe80::2)`,
+  ],
+  [
+    [onlyRoutes(route("0.0.0.0/0", "10.0.1.10"), route(NET2, "203.0.113.2"))],
+    "vm1 vm2",
+    `router lr1 ignores its route to ${NET2}, because next hop 203.0.113.2 is on none of its networks, so route 0.0.0.0/0 sends the packet to 10.0.1.10`,
+  ],
+  [
+    [onlyRoutes(route(NET2, "203.0.113.2", { route_table: "blue" }), route(NET2, "203.0.113.2", BY_SOURCE))],
+    "vm1 vm2",
+    "router lr1 has no route to 10.0.2.10",
+  ],
   [[onlyRoutes(route(NET2, "discard"))], "vm1 vm2", `dropped by discard route ${NET2} on router lr1`],
   [
     [onlyRoutes(route(NET2, LR1))],
@@ -472,3 +498,13 @@ test.each([
     expect([obstacle?.cause, obstacle?.explanation !== undefined]).toEqual(["no-route", expected]);
   },
 );
+
+test("a router without a transit port blames its ignored route, and not the exchange of routes", () => {
+  const setup = [
+    addNb(1, "Logical_Router_Static_Route", { _uuid: "ignored", ...route("0.0.0.0/0", "203.0.113.1") }),
+    addNeighborRouter({ static_routes: ["ignored"] }),
+  ];
+  const [obstacle] = trace(setup, "lr3 vm2").forward.paths.flatMap(({ obstacles }) => obstacles);
+  expect(obstacle).toMatchObject({ cause: "no-route", row: { table: "Logical_Router_Static_Route" } });
+  expect(obstacle?.explanation).toBeUndefined();
+});
