@@ -100,8 +100,11 @@ export function suggestStandby(
   const hint = { text, ...(chassis === undefined && { placeholders: ["CHASSIS"] }) };
   const group = nb.HA_Chassis_Group.follow(port.ha_chassis_group);
   if (group !== undefined) {
-    // The standby would outrank a drained member, and other routers may be unable to use it.
-    if (assigned.some(({ isDrained }) => isDrained) || hasSharedGroup(zone.view, port)) return text;
+    // The standby would outrank a drained member, and another port, such as an uplink, may be unable to use it.
+    const isShared = [...nb.Logical_Router_Port].some(
+      (other) => other._uuid !== port._uuid && other.ha_chassis_group === group._uuid,
+    );
+    if (assigned.some(({ isDrained }) => isDrained) || isShared) return text;
     const record = uniqueNameOrUuid(group, nb.HA_Chassis_Group);
     const members = raise === 0 ? [standby] : [...kept, standby];
     const writes = members.map((member) => nbCommand("ha-chassis-group-add-chassis", [record, ...member]));

@@ -75,7 +75,10 @@ export function findChassisGroupErrors(
   const group = nb.table("HA_Chassis_Group").get(port?.ha_chassis_group ?? "");
   if (port === undefined || group === undefined || gateways.length === 0) return [];
   const members = group.ha_chassis.map((uuid) => nb.table("HA_Chassis").get(uuid)?.chassis_name);
-  const added = gateways.find(({ chassis }) => !members.includes(chassis))?.chassis;
+  const usable = session.suggestGateways(zone).map(({ chassis }) => chassis);
+  const added = gateways.find(
+    ({ chassis }) => !members.includes(chassis) && usable.includes(chassis),
+  )?.chassis;
   const loaded = session.deployment().loadedZones.get(zone);
   // The requested priorities could move the port, and a ctl command is not simulated.
   const hint =

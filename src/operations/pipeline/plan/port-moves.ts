@@ -3,7 +3,7 @@
 import type { Change, Datum, OvsSchema, Transaction } from "ovsdb-client-ts";
 import { datumEquals } from "ovsdb-client-ts";
 import { findBoundChassis, findRedirectChassis } from "#core/model/gateways/chassis";
-import { listAssignedGateways } from "#core/model/gateways/gateways";
+import { getConfiguredPriority, listAssignedGateways } from "#core/model/gateways/gateways";
 import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import { ConflictError } from "#core/model/tables/database-edit";
 import { REQUESTED_CHASSIS_OPTION, ROUTER_CHASSIS_OPTION } from "#core/schema/keys/index";
@@ -51,7 +51,9 @@ export function listPortMoves(before: DeploymentState, { added, removed }: Forwa
       const gateways = isLoaded(zone) && routerPort ? listAssignedGateways(zone.view, routerPort) : [];
       const rows = [router, routerPort, switchPort, declaration, ...gateways.map(({ row }) => row)];
       const assigned =
-        port.pinnedTo === null ? gateways.map((gateway) => `${gateway.chassis}:${gateway.priority}`) : [];
+        port.pinnedTo === null
+          ? gateways.map(({ chassis, row }) => `${chassis}:${getConfiguredPriority(row)}`)
+          : [];
       const options = (assigned.length > 0 ? assigned : [from]).flatMap((gateway) => ["--gateway", gateway]);
       return {
         zone: zone.name,
@@ -60,9 +62,11 @@ export function listPortMoves(before: DeploymentState, { added, removed }: Forwa
         isPublished: published === from,
         peers: listPeers(before, [name]),
         rows: [...rows.map((row) => row?._uuid), routerPort?.ha_chassis_group].flatMap((uuid) => uuid ?? []),
-        reverseArgv: router
-          ? suggestArgv("attach", `${zone.name}/${router.name}`, transit, ...options)
-          : null,
+        // `attach` refuses to replace an HA chassis group.
+        reverseArgv:
+          router && !routerPort?.ha_chassis_group
+            ? suggestArgv("attach", `${zone.name}/${router.name}`, transit, ...options)
+            : null,
       };
     }),
   );

@@ -143,7 +143,7 @@ function suggestFixes(
     { ...attach, placeholders },
     {
       ...nbctlFix(zone.name, [nbCommand("lrp-del", [port.name])]),
-      condition: "instead the router was disconnected on purpose, and no longer needs this port",
+      condition: "instead this port was on a transit switch that was deleted on purpose",
     },
   ];
 }

@@ -43,7 +43,8 @@ export const vlanRoutingChanged = defineCheck({
         };
         continue;
       }
-      for (const { chassis: name } of resolvePortGateways(view, transitPort).candidates) {
+      const { active, candidates } = resolvePortGateways(view, transitPort);
+      for (const { chassis: name } of candidates) {
         const chassis = view.sbIndexes.chassisByName.get(name);
         const unmapped =
           chassis &&
@@ -56,7 +57,8 @@ export const vlanRoutingChanged = defineCheck({
             `so the gateway of ${transitPort.name} routes its VLAN network, ` +
             `but ${name} has no bridge mapping for "${NETWORK_NAME_OPTION.get(unmapped.localnets[0]) ?? ""}"`,
           rows: [routerRef(router), routerPortRef(unmapped.port)],
-          key: [routerRef(router), name],
+          // A change that moves the port to an unmapped standby must count as a new finding.
+          key: [routerRef(router), name, ...(name === active ? ["active"] : [])],
           fix: [],
         };
       }
