@@ -16,6 +16,7 @@ import { formatAddress, isLinkLocalNexthop } from "#core/net/prefix";
 import { listVipPrefixes } from "#core/net/vips";
 import { PORT_ROUTER_KEY, TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
+import { groupByKeys } from "#core/util/group-by";
 import type { DeploymentState } from "../state/deployment-state.ts";
 import { isLoaded, isPeer } from "../state/deployment-state.ts";
 import { findMacBinding } from "./mac-bindings.ts";
@@ -23,7 +24,7 @@ import { isAllowedByPortSecurity } from "./port-security.ts";
 import type { ResolvedTransitPort } from "./resolved-ports.ts";
 import { findPortOwner, resolveRegisteredPort } from "./resolved-ports.ts";
 import type { ZoneSwitchPort } from "./switch-links.ts";
-import { findOriginalPort, walkLinkedSwitches } from "./switch-links.ts";
+import { findOriginalPort, listLinkPorts, walkLinkedSwitches } from "./switch-links.ts";
 
 /** The result of looking up an address on a logical switch. */
 export type Neighbor =
@@ -70,9 +71,7 @@ export function resolveNeighbor(
   const key = formatAddress(address);
   let opaque: LogicalSwitchPort | undefined;
   for (const { view: own, ls: linked, via } of walkLinkedSwitches(deployment, view, ls)) {
-    const port =
-      findConfiguredPort(own, linked, address) ??
-      listLinkPorts(own, linked).find((linkPort) => hasNatOrVipAddress(deployment, own, linkPort, key));
+    const port = findConfiguredPort(own, linked, address) ?? findNatOrVipPort(deployment, own, linked, key);
     if (port !== undefined) return { state: "found", port: via ?? port, owner: { view: own, port } };
     const candidate = listLinkPorts(own, linked).find(
       (linkPort) =>
@@ -153,11 +152,6 @@ function isPeerRouterPort(deployment: DeploymentState, { name }: LogicalSwitchPo
   return PORT_ROUTER_KEY.has(binding) && isPeer(findPortOwner(deployment, name));
 }
 
-/** Lists the ports that can lead to other addresses than their own. */
-const listLinkPorts = memoizePerPass((view: ZoneView, ls: LogicalSwitch) =>
-  listSwitchPorts(view, ls).filter(({ type, addresses }) => type !== "" || addresses.includes("unknown")),
-);
-
 /** Checks whether a port can lead to addresses that are not in the readable databases. */
 function mayHaveOtherAddresses(
   deployment: DeploymentState,
@@ -170,22 +164,31 @@ function mayHaveOtherAddresses(
   return own.type !== "router" && own.type !== "switch";
 }
 
-/** Checks whether an address is a NAT address or a VIP of the router that is connected to a switch port. */
-function hasNatOrVipAddress(
+/** Finds the first port of a switch that leads to a router with a NAT address or a VIP. */
+function findNatOrVipPort(
   deployment: DeploymentState,
   view: ZoneView,
-  port: LogicalSwitchPort,
+  ls: LogicalSwitch,
   key: string,
-): boolean {
-  if (port.type === "remote") {
+): LogicalSwitchPort | undefined {
+  const local = groupPortsByNatOrVip(view, ls).get(key)?.[0];
+  const remote = listLinkPorts(view, ls).find((port) => {
+    if (port.type !== "remote") return false;
     const own = findOriginalPort(deployment, view, port);
-    return own === undefined
-      ? advertisesVip(view, port, key)
-      : hasNatOrVipAddress(deployment, own.view, own.port, key);
-  }
-  const routerPort = findPeerRouterPort(view, port);
-  const router = routerPort && view.nbIndexes.routerByPort.get(routerPort._uuid);
-  return router !== undefined && getNatAndVipAddresses(view, router).has(key);
+    return own ? getPeerNatAndVipAddresses(own.view, own.port).has(key) : advertisesVip(view, port, key);
+  });
+  if (local === undefined || remote === undefined) return local ?? remote;
+  return ls.ports.indexOf(local._uuid) < ls.ports.indexOf(remote._uuid) ? local : remote;
+}
+
+const groupPortsByNatOrVip = memoizePerPass((view: ZoneView, ls: LogicalSwitch) =>
+  groupByKeys(listSwitchPorts(view, ls), (port) => [...getPeerNatAndVipAddresses(view, port)]),
+);
+
+/** Returns the NAT addresses and VIPs of the router that is connected to a switch port. */
+function getPeerNatAndVipAddresses(view: ZoneView, port: LogicalSwitchPort): ReadonlySet<string> {
+  const router = view.nbIndexes.routerByPort.get(findPeerRouterPort(view, port)?._uuid);
+  return router === undefined ? new Set() : getNatAndVipAddresses(view, router);
 }
 
 /** Checks whether IC-SB has a route to a VIP through a port. IC-SB has no other record of VIPs or NAT addresses. */

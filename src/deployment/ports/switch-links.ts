@@ -3,6 +3,7 @@
  * (ovn-nb(5), Logical_Switch_Port.type, since OVN 25.03).
  */
 import type { ZoneView } from "#core/model/index";
+import { memoizePerPass } from "#core/model/index";
 import {
   findPeerSwitchPort,
   findPortSwitch,
@@ -34,6 +35,16 @@ export interface ZoneSwitchPort {
 }
 
 /**
+ * Lists the ports that can lead to other addresses than their own. The list omits the ports of the zone's routers,
+ * because a provider switch has one for each tenant.
+ */
+export const listLinkPorts = memoizePerPass((view: ZoneView, ls: LogicalSwitch) =>
+  listSwitchPorts(view, ls).filter(({ type, addresses }) =>
+    type === "" ? addresses.includes("unknown") : type !== "router",
+  ),
+);
+
+/**
  * Yields a switch, and then the switches that it reaches without a router, nearest first. Zones that were not read
  * are omitted. So are the other zones' copies of a transit switch, because a frame from a tunnel goes directly to
  * its output port.
@@ -47,7 +58,7 @@ export function* walkLinkedSwitches(
   // The loop also visits the switches that it adds.
   for (const current of reached.values()) {
     yield current;
-    for (const port of listSwitchPorts(current.view, current.ls)) {
+    for (const port of listLinkPorts(current.view, current.ls)) {
       // A switch floods a frame to a remote port only if that port has the address `unknown`.
       const isLink = port.type === "switch" || (port.type === "remote" && port.addresses.includes("unknown"));
       const own =

@@ -1,5 +1,4 @@
 /** Tests that equal routes count once, and that the work of each analysis is linear in the number of repeated rows. */
-import { Session } from "node:inspector/promises";
 import { expect, test } from "vitest";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { explainRoute, summarizeRoutes } from "#analysis/explain/index";
@@ -9,6 +8,7 @@ import { computeZoneImpact } from "#core/sync/impact/impact";
 import { RECONCILERS } from "#core/sync/reconcilers/index";
 import { simulate } from "#core/sync/simulation/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
+import { countCalls } from "#test/harness/analysis/call-counts";
 import { addShop } from "./doctor/cases/load-balancers.ts";
 import type { DeploymentFixture } from "./doctor/deployment-fixture.ts";
 import { setRoutes } from "./reachability/fixtures.ts";
@@ -27,28 +27,6 @@ async function runAnalyses({ dumps }: DeploymentFixture): Promise<void> {
   summarizeRoutes(state, { zone: "az1", router: "lr1" }, "ts1");
   for (const { view } of state.loadedZones.values())
     computeZoneImpact(view, (await simulate(view.sources, RECONCILERS)).view);
-}
-
-/** Counts the calls of each function, including callbacks. Unlike a duration, the counts do not depend on the load. */
-async function countCalls(work: () => Promise<void>): Promise<Map<string, number>> {
-  const session = new Session();
-  session.connect();
-  try {
-    await session.post("Profiler.enable");
-    await session.post("Profiler.startPreciseCoverage", { callCount: true });
-    await work();
-    const { result } = await session.post("Profiler.takePreciseCoverage");
-    return new Map(
-      result.flatMap(({ url, functions }) =>
-        functions.map(
-          ({ functionName, ranges: [whole] }) =>
-            [`${url}@${whole?.startOffset} ${functionName}`, whole?.count ?? 0] as const,
-        ),
-      ),
-    );
-  } finally {
-    session.disconnect();
-  }
 }
 
 const ROWS = 60;

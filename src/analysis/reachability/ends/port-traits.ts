@@ -5,6 +5,7 @@
  * `forwarding-settings.ts` classifies as irrelevant. A new setting therefore separates two networks by default.
  */
 
+import { setHas } from "ovsdb-client-ts/internal";
 import { isOnTransitSwitchCached } from "#analysis/routing/edge-networks";
 import { evaluateNode } from "#analysis/routing/match-expression";
 import { listTerms } from "#analysis/routing/match-parser";
@@ -17,7 +18,7 @@ import { findRedirectBinding } from "#core/model/gateways/chassis";
 import type { ZoneView } from "#core/model/index";
 import { listRouterPorts, memoizePerPass } from "#core/model/index";
 import { findAttachedSwitch } from "#core/model/routing/next-hops";
-import { findPeerRouterPort, listPortAddresses, listSwitchPorts } from "#core/model/workloads/switch-ports";
+import { listPortAddresses, listSwitchPorts } from "#core/model/workloads/switch-ports";
 import { hostKeys } from "#core/net/port-addresses";
 import { omitIrrelevantSettings } from "#core/schema/forwarding-settings";
 import { ROUTER_PORT_OPTION } from "#core/schema/keys/index";
@@ -48,8 +49,7 @@ export const describePort = memoizePerPass((view: ZoneView, port: LogicalRouterP
 export function isRowOfPort(view: ZoneView, port: LogicalRouterPort, uuid: string): boolean {
   const ls = findAttachedSwitch(view, port);
   if (ls === undefined) return uuid === port._uuid;
-  const own = [port, ls, ...listSwitchPorts(view, ls), ...listSwitchAcls(view, ls)];
-  return own.some((row) => row._uuid === uuid);
+  return setHas(ls.ports, uuid) || [port, ls, ...listSwitchAcls(view, ls)].some((row) => row._uuid === uuid);
 }
 
 const countLocalPorts = memoizePerPass(
@@ -63,23 +63,27 @@ const listNamedPorts = memoizePerPass((view: ZoneView, router: LogicalRouter) =>
   return new Set(rules.flatMap(({ match }) => match.match(/"(?:[^"\\]|\\.)*"/g) ?? []));
 });
 
+const listNonVmPorts = memoizePerPass((view: ZoneView, ls: LogicalSwitch) =>
+  listSwitchPorts(view, ls).filter(({ type }) => type !== ""),
+);
+
 function describeSwitch(view: ZoneView, ls: LogicalSwitch, port: LogicalRouterPort): unknown {
   const own = hostKeys([port.mac, ...port.networks]);
-  const ports = listSwitchPorts(view, ls);
-  const link = ports.find((switchPort) => findPeerRouterPort(view, switchPort) === port);
+  const nonVmPorts = listNonVmPorts(view, ls);
+  // No other router port has the same neighbors, so the rest of the description cannot make two ports equal.
+  if (nonVmPorts.length > 1) return port._uuid;
+  const [link] = nonVmPorts;
   // A path ends at the switch, so a VM port matters only if it duplicates an address of the router port, and
   // can therefore receive the router's packets.
-  const others = ports.filter(
-    (switchPort) =>
-      switchPort !== link &&
-      (switchPort.type !== "" || listPortAddresses(switchPort).some((key) => own.includes(key))),
+  const duplicates = listSwitchPorts(view, ls).filter(
+    (switchPort) => switchPort !== link && listPortAddresses(switchPort).some((key) => own.includes(key)),
   );
   const acls = listSwitchAcls(view, ls).map((acl) => JSON.stringify(describeAcl(view, ls, acl, link?.name)));
   return [
     {
       ...omitIrrelevantSettings("Logical_Switch", ls),
       name: null,
-      ports: others.map(({ name }) => name),
+      ports: duplicates.map(({ name }) => name),
       acls: [...new Set(acls)].sort(),
       qos_rules: listQosMarks(view, ls).length > 0 ? ls._uuid : null,
     },

@@ -30,6 +30,7 @@ import {
 } from "#core/net/prefix";
 import { ROUTE_TABLE_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter } from "#core/schema/nb";
+import { getOrCreate } from "#core/util/maps";
 import { compareNatural } from "#core/util/natural-order";
 import { findDivertingOverlap } from "#deployment/domains/network-overlaps";
 import { listRowTenantPorts } from "#deployment/domains/tenant-domains";
@@ -92,8 +93,13 @@ function findReturnToPeer(
 
 /** Returns a row of an endpoint that belongs to a tenant by tag, so that an explanation includes that tenant. */
 function findTaggedRow(deployment: DeploymentState, { at }: TraceEndpoint): RowRef | null {
-  return at !== null && listRowTenantPorts(deployment, at.row).length > 0 ? at.row : null;
+  if (at === null) return null;
+  const hasTenants = () => listRowTenantPorts(deployment, at.row).length > 0;
+  return getOrCreate(getTaggedRowCache(deployment), at.row.uuid, hasTenants) ? at.row : null;
 }
+
+/** The results by row UUID. All tenants trace to a provider switch, and each lookup visits all of its routers. */
+const getTaggedRowCache = memoizeByIdentity((_: DeploymentState) => new Map<string, boolean>());
 
 function findMissedRoute(
   deployment: DeploymentState,
