@@ -51,19 +51,25 @@ export function listGatewayDrains(deployment: DeploymentState, zone: LoadedZone)
 /**
  * Finds a port that IC-SB or the SB of another zone binds to a gateway of the given zone. In the result, `zone`
  * is the other zone, or null for IC-SB. A zone without a port on the transit switch does not use the binding.
+ *
+ * @param ignored the names of the ports to skip
  */
 export function findGatewayUse(
   deployment: DeploymentState,
   own: ZoneView,
   gateway: string,
+  ignored: ReadonlySet<string> = new Set(),
 ): { readonly zone: string | null; readonly port: string } | undefined {
   const { ic, loadedZones } = deployment;
-  const published = ic.icSbIndexes.portByZone.find(own.zone).find((port) => port.gateway === gateway);
+  const published = ic.icSbIndexes.portByZone
+    .find(own.zone)
+    .find((port) => port.gateway === gateway && !ignored.has(port.logical_port));
   if (published !== undefined) return { zone: null, port: published.logical_port };
   for (const { name, view } of loadedZones.values()) {
     if (view.zone === own.zone) continue;
     const chassis = view.sbIndexes.chassisByName.get(gateway);
     const binding = view.sbIndexes.portByChassis.find(chassis?._uuid).find(({ logical_port: port }) => {
+      if (ignored.has(port)) return false;
       const transit = ic.icSbIndexes.portByName.get(port)?.transit_switch;
       return transit === undefined || !isUnusedTransitSwitch(deployment, name, transit);
     });

@@ -36,7 +36,7 @@ import type { ChangeSession } from "../pipeline/index.ts";
 import { isPriorityOverwritten } from "./gateway-drain.ts";
 
 /** A router port that has a given gateway among its gateway chassis. */
-interface AssignedPort {
+export interface AssignedPort {
   readonly name: string;
   readonly row: LogicalRouterPort;
   readonly router: LogicalRouter;
@@ -45,6 +45,11 @@ interface AssignedPort {
   /** The entry of the given gateway. */
   readonly own: GatewayCandidate;
 }
+
+/** Selects the ports that a check covers. */
+export type PortFilter = (port: AssignedPort) => boolean;
+
+const ALL_PORTS: PortFilter = () => true;
 
 /** Returns the router ports that a gateway can host, sorted by name. */
 function listAssignedPorts(view: ZoneView, chassis: string): AssignedPort[] {
@@ -61,7 +66,8 @@ function listAssignedPorts(view: ZoneView, chassis: string): AssignedPort[] {
     .sort((a, b) => (a.name < b.name ? -1 : 1));
 }
 
-function listAssignedTransitPorts(view: ZoneView, chassis: string): AssignedPort[] {
+/** Returns the transit ports that a gateway can host, sorted by name. */
+export function listAssignedTransitPorts(view: ZoneView, chassis: string): AssignedPort[] {
   return listAssignedPorts(view, chassis).filter(({ isTransit }) => isTransit);
 }
 
@@ -88,8 +94,14 @@ function findPinnedPorts(deployment: DeploymentState, zone: ZoneState, chassis: 
 }
 
 /** Reports the transit ports that no other gateway can take over. */
-export function findDrainErrors(deployment: DeploymentState, zone: LoadedZone, chassis: string): Problem[] {
+export function findDrainErrors(
+  deployment: DeploymentState,
+  zone: LoadedZone,
+  chassis: string,
+  isPlanned = ALL_PORTS,
+): Problem[] {
   const stranded = listAssignedTransitPorts(zone.view, chassis)
+    .filter(isPlanned)
     .filter(({ gateways }) => listUsableStandbys(gateways, chassis).length === 0)
     .map(({ name, row, gateways }) => {
       const drained = listOtherGateways(gateways, chassis).find(({ isDrained }) => isDrained);
@@ -213,9 +225,11 @@ export function findResetWarnings(
   { name: zone, view }: LoadedZone,
   chassis: string,
   consequence: string,
+  isPlanned = ALL_PORTS,
 ): Problem[] {
   if (!hasGatewayDrainRecord(view, chassis)) return [];
   const ports = listAssignedTransitPorts(view, chassis)
+    .filter(isPlanned)
     .filter(
       (port) => isDrainReset(port) || port.gateways.candidates.some(({ row }) => isPriorityOverwritten(row)),
     )
@@ -226,15 +240,16 @@ export function findResetWarnings(
   }));
 }
 
-/** Returns a problem if another client has raised the priority of a drained gateway again. */
+/** Returns a problem if another client has raised the priority of a drained gateway again on a planned port. */
 export function findDrainRevert(
   { loadedZones }: DeploymentState,
   zone: string,
   chassis: string,
+  isPlanned = ALL_PORTS,
 ): Problem | null {
   const view = loadedZones.get(zone)?.view;
   if (view === undefined || !hasGatewayDrainRecord(view, chassis)) return null;
-  const ports = listAssignedTransitPorts(view, chassis).filter(isDrainReset);
+  const ports = listAssignedTransitPorts(view, chassis).filter(isPlanned).filter(isDrainReset);
   const [names] = summarizeNames(
     "port",
     ports.map(({ name }) => name),
@@ -253,6 +268,7 @@ export function describePendingDrain(
   name: string,
   chassis: string,
   waivedZones: readonly string[],
+  isPlanned = ALL_PORTS,
 ): string | null {
   const zone = deployment.zones.get(name);
   if (!isLoaded(zone)) return describeUnreadableZone(name);
@@ -261,7 +277,8 @@ export function describePendingDrain(
     return `${chassis} is not marked as drained in the NB of ${name}`;
   const [pinned] = findPinnedPorts(deployment, zone, chassis);
   if (pinned !== undefined) return pinned.text;
-  for (const { name: port, router, gateways } of listAssignedTransitPorts(view, chassis)) {
+  const ports = listAssignedTransitPorts(view, chassis);
+  for (const { name: port, router, gateways } of ports.filter(isPlanned)) {
     if (router.enabled === false) continue;
     const { active } = gateways;
     const standby = predictFailover(gateways, chassis).standby?.chassis;
@@ -270,12 +287,14 @@ export function describePendingDrain(
     if (hasGatewayDrainRecord(view, active))
       return `port ${port} is still active on drained gateway ${active}; ${standby === undefined ? "the port has no standby gateway" : `check that ${standby} is up and runs ovn-controller`}`;
   }
-  const pending = describePendingMove(deployment, name, chassis, waivedZones);
+  const pending = describePendingMove(deployment, name, chassis, waivedZones, isPlanned);
   if (pending !== null) return pending;
+  const late = ports.flatMap((port) => (isPlanned(port) ? [] : port.name));
   // A port can still be bound to the gateway after the gateway was removed from the port's list.
-  const [remaining] = listActivePorts(deployment, zone, chassis);
+  const [remaining] = listActivePorts(deployment, zone, chassis).filter((port) => !late.includes(port));
   if (remaining !== undefined) return `port ${remaining} is still active on ${chassis}`;
-  const use = findGatewayUse(deployment, view, chassis);
+  const links = late.flatMap((port) => view.nbIndexes.switchPortByRouterPort.get(port)?.name ?? []);
+  const use = findGatewayUse(deployment, view, chassis, new Set(links));
   return use === undefined ? null : `${use.zone ?? "IC-SB"} still binds port ${use.port} to ${chassis}`;
 }
 
@@ -285,14 +304,15 @@ export function describePendingUndrain(
   name: string,
   chassis: string,
   waivedZones: readonly string[],
+  isPlanned = ALL_PORTS,
 ): string | null {
   const view = deployment.loadedZones.get(name)?.view;
   if (view === undefined) return describeUnreadableZone(name);
   if (hasGatewayDrainRecord(view, chassis)) return `${chassis} is marked as drained in the NB of ${name}`;
-  const port = listAssignedTransitPorts(view, chassis).find(
-    (assigned) => assigned.router.enabled !== false && outranksActive(assigned.own, assigned.gateways),
-  );
-  if (port === undefined) return describePendingMove(deployment, name, chassis, waivedZones);
+  const port = listAssignedTransitPorts(view, chassis)
+    .filter(isPlanned)
+    .find((assigned) => assigned.router.enabled !== false && outranksActive(assigned.own, assigned.gateways));
+  if (port === undefined) return describePendingMove(deployment, name, chassis, waivedZones, isPlanned);
   const { active } = port.gateways;
   const state = active === null ? "has no active gateway" : `is still active on ${active}`;
   return `${chassis} has not taken back port ${port.name}, which ${state}; check that ${chassis} is up and runs ovn-controller`;
@@ -308,12 +328,13 @@ function describePendingMove(
   name: string,
   chassis: string,
   waivedZones: readonly string[],
+  isPlanned: PortFilter,
 ): string | null {
   const owner = deployment.zones.get(name);
   if (!isLoaded(owner)) return describeUnreadableZone(name);
   const { view } = owner;
   let unreadable: string | undefined;
-  for (const { row, router } of listAssignedTransitPorts(view, chassis)) {
+  for (const { row, router } of listAssignedTransitPorts(view, chassis).filter(isPlanned)) {
     if (router.enabled === false) continue;
     const port = view.nbIndexes.switchPortByRouterPort.get(row.name)?.name ?? "";
     const fault = findGatewayFault({ name, view }, row) ?? listUnpublishedChanges({ name, view }, port)[0];

@@ -1,5 +1,6 @@
 // Drains and undrains a gateway. Each change is a single transaction in the NB of the gateway's zone.
 
+import type { Uuid } from "ovsdb-client-ts";
 import { isIcGateway, listGatewayChassis } from "#core/model/gateways/chassis";
 import { listDrainedGateways } from "#core/model/index";
 import type { DatabaseEdit } from "#core/model/tables/database-edit";
@@ -19,7 +20,6 @@ import type {
   ChangeSession,
 } from "../pipeline/index.ts";
 import {
-  applyChange,
   applyUndo,
   CHANGE_OPTIONS,
   ChangeError,
@@ -41,6 +41,8 @@ import {
   listUnattachedPorts,
 } from "./drain-checks.ts";
 import { setGatewayDrained } from "./gateway-drain.ts";
+import type { Round } from "./planned-ports.ts";
+import { applyInRounds } from "./planned-ports.ts";
 
 /**
  * Moves all transit ports off a gateway, and waits until every other zone has the new bindings, like
@@ -49,6 +51,9 @@ import { setGatewayDrained } from "./gateway-drain.ts";
  * If a zone still uses the gateway when the wait ends, and the gateway has not failed, the previous priorities
  * are restored, and the result of the verification is `rolled-back`. A peer counts as such a zone unless its
  * controller confirms the move, or `allow` has `unreachable-zone=NAME`.
+ *
+ * Ports that arrive after planning get up to three further plans, for which `reporter.confirm` is not called again.
+ * With `expectedDigest`, they are not moved. If such ports remain, the result is `incomplete`.
  *
  * @throws ChangeError if the plan is refused or cannot be committed
  * @throws ProblemError if the name is unknown or ambiguous, or the gateway's zone cannot be read
@@ -60,32 +65,35 @@ export async function drainGateway(
   options: ChangeOptions = {},
 ): Promise<ChangeResult> {
   requireArguments(arguments, { session: SESSION, name: is.name, options: CHANGE_OPTIONS });
-  const buildRequest = async (): Promise<ChangeRequest> => {
-    const { zone, chassis } = resolveGateway(session, name, true);
+  const buildRequest = async ({ zone, chassis, rows, isLate, isPlanned }: Round): Promise<ChangeRequest> => {
+    const argv = suggestArgv("gateway", "undrain", chassis);
     return {
-      edits: [buildEdit(zone.name, chassis, true)],
+      edits: [buildEdit(zone.name, chassis, true, rows)],
       changesOnlyPriorities: true,
-      errors: findDrainErrors(session.deployment(), zone, chassis),
+      errors: findDrainErrors(session.deployment(), zone, chassis, isPlanned),
       warnings: [
-        ...findResetWarnings(zone, chassis, "draining the gateway again"),
+        ...(isLate ? [] : findResetWarnings(zone, chassis, "draining the gateway again", isPlanned)),
         ...findMoveWarnings(zone, chassis, true, await listUnattachedPorts(session, zone, chassis)),
       ],
-      reversal: {
-        argv: suggestArgv("gateway", "undrain", chassis),
-        edit: buildEdit(zone.name, chassis, false),
-        state: `${chassis} is not drained`,
-      },
+      // A late round rolls back only its own ports, because all zones have followed the earlier moves.
+      reversal: isLate
+        ? { argv }
+        : { argv, edit: buildEdit(zone.name, chassis, false), state: `${chassis} is not drained` },
       awaitedPorts: listMovedPorts(zone, chassis),
       scopes: listScopes(zone, chassis),
       findPendingReason: (deployment) =>
-        describePendingDrain(deployment, zone.name, chassis, listWaivedZones(options.allow)),
-      findRevert: (deployment) => findDrainRevert(deployment, zone.name, chassis),
+        describePendingDrain(deployment, zone.name, chassis, listWaivedZones(options.allow), isPlanned),
+      findRevert: (deployment) => findDrainRevert(deployment, zone.name, chassis, isPlanned),
       // A zone that runs `sync` from cron keeps using the gateway until its next run. Wait for the whole
       // timeout, so that the operator has time to run `sync` there.
       waitsForCron: true,
     };
   };
-  const result = await applyChange(session, buildRequest, options);
+  const result = await applyInRounds(
+    session,
+    { isDrain: true, resolveGateway: () => resolveGateway(session, name, true), buildRequest },
+    options,
+  );
   const { status, verification } = result;
   if (status !== "unchanged" || verification?.result !== "pending") return result;
   const incomplete = {
@@ -195,15 +203,26 @@ async function applyUndrain(
   // A lost zone must not prevent an undo.
   const lost = [...session.deployment().zones.values()].filter((zone) => !isLoaded(zone) && !isPeer(zone));
   const allow = [...(options.allow ?? []), ...lost.map((lostZone) => getZoneWaiver(lostZone.name))];
-  return applyChange(session, () => buildUndrainRequest(session, name, allow), { ...options, allow });
+  return applyInRounds(
+    session,
+    {
+      isDrain: false,
+      resolveGateway: () => resolveGateway(session, name, false),
+      buildRequest: (round) => buildUndrainRequest(session, round, allow),
+    },
+    { ...options, allow },
+  );
 }
 
-function buildUndrainRequest(session: ChangeSession, name: string, allow: readonly string[]): ChangeRequest {
-  const { zone, chassis } = resolveGateway(session, name, false);
+function buildUndrainRequest(
+  session: ChangeSession,
+  { zone, chassis, rows, isPlanned }: Round,
+  allow: readonly string[],
+): ChangeRequest {
   const bindings = listPortBindings(session.deployment(), listMovingPorts(zone, chassis, false));
   const following = new Set(bindings.flatMap((bound) => (bound.chassis === chassis ? [] : bound.zone)));
   return {
-    edits: [buildEdit(zone.name, chassis, false)],
+    edits: [buildEdit(zone.name, chassis, false, rows)],
     changesOnlyPriorities: true,
     isUndo: true,
     reversal: { argv: suggestArgv("gateway", "drain", chassis) },
@@ -217,7 +236,7 @@ function buildUndrainRequest(session: ChangeSession, name: string, allow: readon
       isSender || (kind !== "gateway" && !following.has(zone)),
     scopes: listScopes(zone, chassis),
     findPendingReason: (deployment) =>
-      describePendingUndrain(deployment, zone.name, chassis, listWaivedZones(allow)),
+      describePendingUndrain(deployment, zone.name, chassis, listWaivedZones(allow), isPlanned),
   };
 }
 
@@ -225,8 +244,18 @@ function listScopes({ name: zone, view }: LoadedZone, chassis: string): ChangeSc
   return listGatewayTransits(view, chassis).map((transit) => ({ zone, transit }));
 }
 
-function buildEdit(zone: string, chassis: string, isDrained: boolean): DatabaseEdit<"nb"> {
-  return { database: "nb", zone, fill: (txn) => setGatewayDrained(txn, chassis, isDrained) };
+function buildEdit(
+  zone: string,
+  chassis: string,
+  isDrained: boolean,
+  only?: ReadonlySet<Uuid>,
+): DatabaseEdit<"nb"> {
+  return {
+    database: "nb",
+    zone,
+    skipsDeletedRows: true,
+    fill: (txn) => setGatewayDrained(txn, chassis, isDrained, only),
+  };
 }
 
 /**

@@ -53,13 +53,22 @@ export function setConfiguredPriority(
   else txn.setKey(table, uuid, "external_ids", SAVED_PRIORITY_KEY.name, String(priority));
 }
 
-/** Marks a gateway as drained or removes the mark, and updates the priorities of all transit ports. */
-export function setGatewayDrained(txn: NbTransaction, chassis: string, isDrained: boolean): void {
+/**
+ * Marks a gateway as drained or removes the mark, and updates the priorities of the transit ports.
+ *
+ * @param only see `applyGatewayDrains`
+ */
+export function setGatewayDrained(
+  txn: NbTransaction,
+  chassis: string,
+  isDrained: boolean,
+  only?: ReadonlySet<Uuid>,
+): void {
   const option = formatGatewayDrainOption(chassis);
   for (const { _uuid } of txn.rows("NB_Global"))
     if (isDrained) txn.setKey("NB_Global", _uuid, "options", option, "true");
     else txn.removeKey("NB_Global", _uuid, "options", option);
-  applyGatewayDrains(txn);
+  applyGatewayDrains(txn, only);
 }
 
 /**

@@ -11,12 +11,13 @@ import { isPeer } from "#deployment/state/deployment-state";
 import { commitStep, rollBackStep } from "./commit/commit-steps.ts";
 import { acquireWriterLock } from "./commit/writer-lock.ts";
 import { executeChange } from "./execute-change.ts";
+import { matchesApprovedPlan } from "./plan/approved-plan.ts";
 import type { ChangePlan, ChangeRequest } from "./plan/change.ts";
 import { readChangeScope } from "./plan/change-scope.ts";
 import { listDetachments, planLeftoverRouteRemoval } from "./plan/leftover-routes.ts";
 import { planChange } from "./plan/plan-change.ts";
 import { ComponentProbe, describeFault, isBlockingFault } from "./plan/probe-components.ts";
-import type { ChangeOptions, ChangeResult, EditPlan } from "./plan/run-types.ts";
+import type { ApprovedPlan, ChangeOptions, ChangeResult, EditPlan } from "./plan/run-types.ts";
 import { isWaived, listUnusedWaivers, listWaivedZones, requireKnownWaivers } from "./plan/waivers.ts";
 import type { ChangeSession } from "./session/session.ts";
 import { describeEdit, getRowSignature } from "./simulate/describe-edit.ts";
@@ -26,8 +27,12 @@ import type { ExpectedChange } from "./verify/observe-outcome.ts";
 import { predictRemainingWork } from "./verify/remaining-work.ts";
 import { verifyChange } from "./verify/verify-change.ts";
 
-/** Builds the request from the current rows. Called again whenever the databases have changed. */
-export type BuildRequest = () => ChangeRequest | Promise<ChangeRequest>;
+/**
+ * Builds the request from the current rows. Called again whenever the databases have changed.
+ *
+ * @param approved the plan that the result must match, if there is one
+ */
+export type BuildRequest = (approved: ApprovedPlan | undefined) => ChangeRequest | Promise<ChangeRequest>;
 
 /**
  * Simulates, validates, commits and verifies a list of edits. Each edit is one transaction.
@@ -62,10 +67,17 @@ async function runPipeline(
       closedSignal: session.pool.closedSignal,
       acquireLock: (lockOptions) =>
         acquireWriterLock(session.endpoints.icNb, { ...lockOptions, timeout, pool: session.pool }),
-      async prepare() {
+      async prepare(confirmed) {
+        const approved = confirmed ?? options.approvedPlan;
         await session.catchUp(timeout);
-        const scoped = await buildScopedRequest(session, buildRequest);
-        const { plan, expected } = await preparePlan(session, scoped, probe, moves, allow);
+        const scoped = await buildScopedRequest(session, () => buildRequest(approved));
+        const deployment = session.deployment();
+        const { plan: current, expected } = await preparePlan(session, scoped, probe, moves, allow);
+        const isEquivalent =
+          approved &&
+          scoped.request.changesOnlyPriorities &&
+          matchesApprovedPlan(current, approved, deployment);
+        const plan = isEquivalent ? { ...current, digest: approved.digest } : current;
         predictions.set(plan, expected);
         return plan;
       },
@@ -150,7 +162,7 @@ type ScopedRequest = Pick<ExpectedChange, "request" | "scope">;
 
 async function buildScopedRequest(
   session: ChangeSession,
-  buildRequest: BuildRequest,
+  buildRequest: () => ReturnType<BuildRequest>,
 ): Promise<ScopedRequest> {
   const request = await buildRequest();
   // Fail if a zone cannot be read. Otherwise the edit would be simulated on an empty database.

@@ -42,8 +42,12 @@ export interface ChangeDriver<Plan extends PreparedPlan> {
   readonly closedSignal?: AbortSignal | undefined;
   /** @throws LockUnavailableError */
   acquireLock(options: Omit<WriterLockOptions, "timeout">): Promise<WriterLock>;
-  /** Computes the remaining steps from the current state. Called again after a confirmation or a conflict. */
-  prepare(): Promise<Plan>;
+  /**
+   * Computes the remaining steps from the current state. Called again after a confirmation or a conflict.
+   *
+   * @param confirmed the plan that has just been confirmed
+   */
+  prepare(confirmed?: Plan): Promise<Plan>;
   /**
    * Writes a step.
    *
@@ -173,11 +177,11 @@ class ChangeRun<Plan extends PreparedPlan> {
   }
 
   async #attempt(): Promise<ChangeResult<Plan>> {
-    const { dryRun = false, expectedDigest, reporter } = this.#options;
+    const { dryRun = false, expectedDigest, isConfirmed = false, reporter } = this.#options;
     const { signal } = this.#cancel;
     const { closedSignal } = this.#driver;
     closedSignal?.throwIfAborted();
-    const needsConfirmation = expectedDigest === undefined && reporter?.confirm !== undefined;
+    const needsConfirmation = !isConfirmed && expectedDigest === undefined && reporter?.confirm !== undefined;
     if (!dryRun && !needsConfirmation) await this.#acquireLock();
     const plan = await this.#driver.prepare();
     closedSignal?.throwIfAborted();
@@ -226,7 +230,7 @@ class ChangeRun<Plan extends PreparedPlan> {
     // A JavaScript caller may return the text of a prompt, such as "no".
     if (answer !== true) return false;
     await this.#acquireLock();
-    if ((await this.#driver.prepare()).digest !== plan.digest)
+    if ((await this.#driver.prepare(plan)).digest !== plan.digest)
       throw new ConflictError("the databases changed after planning");
     return true;
   }

@@ -9,6 +9,7 @@ export type { PathImpact } from "./plan/path-effects.ts";
 export { planChange } from "./plan/plan-change.ts";
 export { listPortBindings } from "./plan/port-moves.ts";
 export type {
+  ApprovedPlan,
   ChangeOptions,
   ChangeReporter,
   ChangeResult,

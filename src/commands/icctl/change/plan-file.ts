@@ -4,14 +4,15 @@
 import { parseJson } from "ovsdb-client-ts";
 import { isJsonObject } from "ovsdb-client-ts/internal";
 import { CommandError } from "#commands/shared/index";
+import type { ApprovedPlan } from "#operations/pipeline/index";
 import { readInputFile } from "../files/files.ts";
 
 /**
- * Reads the digest of a plan that was saved with `--out`.
+ * Reads a plan that was saved with `--out`.
  *
  * @throws CommandError if the file does not contain a plan for this command
  */
-export function readPlanDigest(file: string, command: string): string {
+export function readPlan(file: string, command: string): ApprovedPlan {
   const text = readInputFile(file).toString("utf8");
   const plan = (() => {
     try {
@@ -20,9 +21,25 @@ export function readPlanDigest(file: string, command: string): string {
       return null;
     }
   })();
-  if (!isJsonObject(plan) || typeof plan.digest !== "string")
-    throw new CommandError(`${file}: not a plan file`, { hints: ["create one with --dry-run --out FILE"] });
+  const invalid = new CommandError(`${file}: not a plan file`, {
+    hints: ["create one with --dry-run --out FILE"],
+  });
+  if (!isJsonObject(plan) || typeof plan.digest !== "string") throw invalid;
   if (plan.command !== command)
     throw new CommandError(`${file}: the plan is for ovn-icctl ${String(plan.command)}, not ${command}`);
-  return plan.digest;
+  const { steps, impact, paths, errors } = plan;
+  const isValid =
+    isObjectList(steps) &&
+    steps.every(({ rows }) => isObjectList(rows)) &&
+    isObjectList(impact) &&
+    impact.every(({ items, text }) => Array.isArray(items) && typeof text === "string") &&
+    isObjectList(paths) &&
+    isObjectList(errors);
+  if (!isValid) throw invalid;
+  // The cast is safe because all other values are only compared with those of the new plan.
+  return plan as unknown as ApprovedPlan;
+}
+
+function isObjectList(value: unknown): value is Record<string, unknown>[] {
+  return Array.isArray(value) && value.every(isJsonObject);
 }

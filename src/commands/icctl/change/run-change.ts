@@ -11,7 +11,7 @@ import type { ChangeOptions, ChangeResult, ChangeSession, Verification } from "#
 import { ChangeError } from "#operations/pipeline/index";
 import { checkOverwrite, writeFileAtomically } from "../files/files.ts";
 import { describeResult, formatVerification, formatWrittenDatabases } from "./format.ts";
-import { readPlanDigest } from "./plan-file.ts";
+import { readPlan } from "./plan-file.ts";
 import type { ReportOptions } from "./terminal-reporter.ts";
 import { TerminalReporter } from "./terminal-reporter.ts";
 import type { SessionPart } from "./with-session.ts";
@@ -51,7 +51,8 @@ export async function runOperation<Result extends ChangeResult>(
   const { force, allow, dryRun = false, out, overwrite = false, plan: planFile } = options;
   if (out !== undefined && !dryRun) throw new CommandError("--out requires --dry-run");
   if (out !== undefined) checkOverwrite(out, overwrite);
-  const expectedDigest = planFile === undefined ? undefined : readPlanDigest(planFile, command);
+  const approvedPlan = planFile === undefined ? undefined : readPlan(planFile, command);
+  const expectedDigest = approvedPlan?.digest;
   const reporter = new TerminalReporter(command, options);
   try {
     const run = omitUndefined({
@@ -59,6 +60,7 @@ export async function runOperation<Result extends ChangeResult>(
       allow,
       dryRun,
       expectedDigest,
+      approvedPlan,
       reporter,
       signal: reporter.abortSignal,
     });

@@ -51,6 +51,8 @@ export interface DatabaseEdit<D extends DatabaseName = DatabaseName> {
    * @throws PreconditionError if the edit cannot be applied.
    */
   fill(transaction: Transaction<Schemas[D]>): void;
+  /** @internal Whether the rest of the edit is committed if planned rows have been deleted. Default: false. */
+  readonly skipsDeletedRows?: boolean;
   /**
    * @internal An edit with access to all of the server's tables. If it is set, it is shown and committed
    * instead of `fill`, and `fill` only predicts the effects on the zones. A change can have one such edit per

@@ -12,7 +12,7 @@ export {
   suggestFormerZoneFix,
   UNNAMED_ZONE_REASON,
 } from "./availability-zone/former-zone.ts";
-export { CONTROLLER_RULES, RECONCILERS } from "./registry.ts";
+export { CONTROLLER_RULES, RECONCILERS, ROUTE_RECONCILERS } from "./registry.ts";
 export { advertisedRouteReconciler, listAdvertisablePrefixes } from "./routes/advertised-routes.ts";
 export type { HeldRoute } from "./routes/held-routes.ts";
 export { listHeldRoutes } from "./routes/held-routes.ts";
@@ -23,6 +23,7 @@ export type { EvaluatedCandidate } from "./routes/route-evaluation.ts";
 export { evaluateCandidates, evaluateOffers } from "./routes/route-evaluation.ts";
 export { getDenyListOption, passesPrefixRules } from "./routes/route-filters.ts";
 export { ROUTE_QUOTA } from "./routes/route-guards.ts";
+export { usesUsableOnly } from "./routes/tables.ts";
 export { countSkippedOffers } from "./routes/tag-index.ts";
 export { acceptsTag, checkTag, getTagRules } from "./routes/tag-rules.ts";
 export { isBackendStopped } from "./service-monitors/stopped-backends.ts";

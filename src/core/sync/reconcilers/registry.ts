@@ -21,6 +21,13 @@ import { serviceMonitorReconciler } from "./service-monitors/service-monitors.ts
 import { transitRouterReconciler } from "./transit-routers/transit-routers.ts";
 import { transitSwitchReconciler } from "./transit-switches/transit-switches.ts";
 
+/** The reconcilers that write routes. They depend on a port's gateway only with `ic-route-usable-only`. */
+export const ROUTE_RECONCILERS: readonly Reconciler[] = [
+  advertisedRouteReconciler,
+  learnedRouteReconciler,
+  discardRouteReconciler,
+];
+
 /** The reconcilers that implement the behavior of OVN's ovn-ic, and route aggregation. */
 export const RECONCILERS: readonly Reconciler[] = [
   availabilityZoneReconciler,
@@ -30,9 +37,7 @@ export const RECONCILERS: readonly Reconciler[] = [
   portBindingReconciler,
   transitSwitchPortReconciler,
   transitRouterPortReconciler,
-  advertisedRouteReconciler,
-  learnedRouteReconciler,
-  discardRouteReconciler,
+  ...ROUTE_RECONCILERS,
   serviceMonitorReconciler,
   addressSetReconciler,
   sequenceNumberReconciler,

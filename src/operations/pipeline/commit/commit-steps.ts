@@ -6,8 +6,10 @@ import type { DatabaseName } from "#core/model/index";
 import { SCHEMAS } from "#core/model/index";
 import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import { ConflictError, PreconditionError } from "#core/model/tables/database-edit";
+import type { RowDescription } from "#core/sync/plan/index";
 import type { Problem } from "#core/util/problem";
 import { getErrorHints, ProblemError } from "#core/util/problem";
+import { getTable } from "#deployment/state/deployment-state";
 import type { Detachment, PlanStep } from "../plan/change.ts";
 import { planLeftoverRouteRemoval } from "../plan/leftover-routes.ts";
 import type { ChangeSession, OpenDatabase } from "../session/session.ts";
@@ -38,10 +40,12 @@ export async function commitStep(
   // The step can depend on rows that an earlier step has created, and that no monitor condition matches yet.
   await session.refresh();
   const target = session.openTarget(edit);
-  const planned = step.rows.map(getRowSignature).join();
+  const isRemaining = ({ table, uuid }: RowDescription) =>
+    !edit.skipsDeletedRows || getTable(target, table).get(uuid ?? "") !== undefined;
   let isSent = false;
   const isStillNeeded = async () => {
     await confirmLock();
+    const planned = step.rows.filter(isRemaining).map(getRowSignature).join();
     const rows = describeEdit(edit.database, await simulateEdit(edit, target));
     if (rows.length > 0 && rows.map(getRowSignature).join() !== planned)
       throw new ConflictError("the database changed after planning");

@@ -5,6 +5,8 @@ import { SCHEMAS } from "#core/model/index";
 import type { ForwardingDiff, ForwardingState } from "#core/sync/impact/forwarding-state";
 import { diffForwarding } from "#core/sync/impact/forwarding-state";
 import { summarizeImpact } from "#core/sync/impact/impact";
+import type { Reconciler } from "#core/sync/plan/index";
+import { RECONCILERS, ROUTE_RECONCILERS, usesUsableOnly } from "#core/sync/reconcilers/index";
 import { yieldToIo } from "#core/util/event-loop";
 import type { Problem } from "#core/util/problem";
 import { suggestArgv } from "#core/util/suggested-commands";
@@ -109,7 +111,15 @@ export async function planChange(
   // because the simulated controllers also delete it without the change. Yet that entry may still carry traffic.
   const deleted = unchanged.differs ? diffForwarding(current, await summarizeState(edited)).removed : [];
 
-  const { converged, writes } = await convergeAfterSteps(simulation, steps);
+  // Routes that are up to date stay so when ports move, unless they depend on the gateways.
+  const keepsRoutes =
+    request.changesOnlyPriorities &&
+    !unchanged.differs &&
+    ![...deployment.loadedZones.values()].some(({ view }) => usesUsableOnly(view));
+  const reconcilers = RECONCILERS.filter(
+    (reconciler) => !(keepsRoutes && ROUTE_RECONCILERS.includes(reconciler)),
+  );
+  const { converged, writes } = await convergeAfterSteps(simulation, steps, reconcilers);
   const after = simulation.getState();
   const forwarding = await summarizeState(after);
 
@@ -220,12 +230,16 @@ export async function planChange(
  * Runs the controllers after the steps of a plan. A step can edit a row that only a controller creates. Its
  * prerequisite then inserts a placeholder, which the controller replaces, so the step is applied again to the new row.
  */
-async function convergeAfterSteps(simulation: SimulatedDeployment, steps: readonly PlanStep[]) {
-  const result = await simulation.converge();
+async function convergeAfterSteps(
+  simulation: SimulatedDeployment,
+  steps: readonly PlanStep[],
+  reconcilers: readonly Reconciler[],
+) {
+  const result = await simulation.converge(reconcilers);
   const repeated = steps.filter(({ edit }) => edit.prerequisiteError !== undefined);
   if (!result.converged || repeated.length === 0) return result;
   for (const { edit } of repeated) await simulation.apply(edit);
-  return simulation.converge();
+  return simulation.converge(reconcilers);
 }
 
 /** Lists the joins between two states as they would be after the undrain of all zones. */

@@ -60,6 +60,13 @@ export interface EditPlan extends PreparedPlan<EditStep> {
   readonly annotate: NameAnnotator;
 }
 
+/** @internal The parts of a plan that a reviewer approves. A saved plan has them too. */
+export interface ApprovedPlan
+  extends Pick<EditPlan, "digest" | "impact" | "paths" | "domainJoins" | "connections"> {
+  readonly steps: readonly Pick<EditStep, "rows">[];
+  readonly errors: readonly Pick<Problem, "zone" | "text">[];
+}
+
 /** The state of the live databases after a change. */
 export interface Verification {
   /**
@@ -70,7 +77,8 @@ export interface Verification {
    * - `failed`: an error has appeared that was not predicted, or an empty plan configures a port that has an error
    * - `reverted`: another client has overwritten the change
    * - `rolled-back`: a zone did not follow the move of a port in time, and the port's gateway settings were restored
-   * - `incomplete`: the change is in effect, but the plan lists manual steps
+   * - `incomplete`: the change is in effect, but the plan lists manual steps, or a drain or undrain has left
+   *   ports that arrived after planning
    */
   readonly result:
     | "verified"
@@ -148,6 +156,10 @@ export interface ChangeOptions<Plan extends PreparedPlan = EditPlan> {
    * called. The value `undefined` is an error.
    */
   readonly expectedDigest?: string;
+  /** @internal The plan that has `expectedDigest`. A drain or undrain is limited to its ports. */
+  readonly approvedPlan?: ApprovedPlan | undefined;
+  /** @internal Whether the change continues one that was approved, so that `reporter.confirm` is not called. */
+  readonly isConfirmed?: boolean;
   /**
    * The time limit in milliseconds. It applies separately to the wait for each client that is ahead in the
    * queue for the writer lock, to each transaction, and to verification. Default: the session's timeout.
@@ -167,6 +179,8 @@ export const CHANGE_OPTIONS = is.object<ChangeOptions>({
   allow: is.strings,
   dryRun: is.defined(is.boolean),
   expectedDigest: is.selector,
+  approvedPlan: is.internal,
+  isConfirmed: is.internal,
   timeout: is.number,
   signal: is.signal,
   reporter: is.object<ChangeReporter>({

@@ -91,7 +91,7 @@ export class SimulatedDeployment {
    * @returns whether any controller wrote to a database, whether the controllers converged, and their writes in
    *   this call and the earlier ones
    */
-  async converge(): Promise<{
+  async converge(reconcilers = RECONCILERS): Promise<{
     readonly changed: boolean;
     readonly converged: boolean;
     readonly writes: ControllerWrites;
@@ -110,7 +110,7 @@ export class SimulatedDeployment {
       for (const { name, zone } of controllers) {
         if (idle.has(zone)) continue;
         await yieldToIo();
-        const { transactions, rows, unfinished } = await simulateInPlace(zone, RECONCILERS);
+        const { transactions, rows, unfinished } = await simulateInPlace(zone, reconcilers);
         const own = writes.get(name) ?? new Map<string, RowDescription>();
         writes.set(name, own);
         for (const row of rows) own.set(getRowSignature(row), row);

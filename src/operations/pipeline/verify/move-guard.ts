@@ -297,7 +297,10 @@ export class MoveGuard {
   }
 
   #isPublished(): boolean {
-    return [...this.#moves.keys()].every((port) => this.#findNewGateway(port) !== null);
+    const deployment = this.#session.deployment();
+    const isDeleted = (port: string) =>
+      deployment.isAvailable("icSb") && !deployment.ic.icSbIndexes.portByName.has(port);
+    return [...this.#moves.keys()].every((port) => isDeleted(port) || this.#findNewGateway(port) !== null);
   }
 
   /** Names the commands that move the ports back, with the waivers that they need. */

@@ -1,0 +1,40 @@
+/**
+ * Compares a drain or undrain with the plan that was approved. The digest cannot decide that, because it changes
+ * with each port that a platform adds to a transit switch or deletes.
+ */
+
+import type { RowDescription } from "#core/sync/plan/index";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import { getTable } from "#deployment/state/deployment-state";
+import { getRowSignature } from "../simulate/describe-edit.ts";
+import type { ApprovedPlan } from "./run-types.ts";
+
+/** Checks whether a plan has no new error, and differs from the approved plan only by deleted ports. */
+export function matchesApprovedPlan(
+  plan: ApprovedPlan,
+  approved: ApprovedPlan,
+  deployment: DeploymentState,
+): boolean {
+  const hasRow = ({ table, uuid }: RowDescription) =>
+    deployment.rows.zones.some(({ nb }) => getTable(nb, table).get(uuid ?? "") !== undefined);
+  const hasPort = (zone: string, name: string) =>
+    deployment.loadedZones.get(zone)?.view.nbIndexes.switchPortByName.has(name) !== false;
+  const summarize = ({ steps, impact, paths, domainJoins, connections }: ApprovedPlan) =>
+    JSON.stringify([
+      steps.flatMap(({ rows }) => rows.filter(hasRow).map((row) => [row.uuid, getRowSignature(row)])),
+      impact.flatMap(({ kind, effect, zone, items, text }): unknown[] => {
+        // The text starts with the number of ports, and ends with the gateway.
+        const ports = items.filter((name) => hasPort(zone, name));
+        return kind === "gateway"
+          ? ports.map((port) => [effect, port, text.split(" ").at(-1)])
+          : [text, items];
+      }),
+      // The moved paths follow from the moved ports, and include those from new routers on the same switch.
+      paths.flatMap(({ effect, sets }) => (effect === "moved" ? [] : [effect, sets])),
+      domainJoins,
+      connections,
+    ]);
+  const isApproved = ({ zone, text }: ApprovedPlan["errors"][number]) =>
+    approved.errors.some((error) => error.zone === zone && error.text === text);
+  return summarize(plan) === summarize(approved) && plan.errors.every(isApproved);
+}
