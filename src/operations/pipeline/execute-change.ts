@@ -230,7 +230,9 @@ class ChangeRun<Plan extends PreparedPlan> {
     // A JavaScript caller may return the text of a prompt, such as "no".
     if (answer !== true) return false;
     await this.#acquireLock();
-    if ((await this.#driver.prepare(plan)).digest !== plan.digest)
+    const current = await this.#driver.prepare(plan);
+    // The digest omits the probes, and a gateway or a controller can fail while the prompt is open.
+    if (current.digest !== plan.digest || current.errors.length > plan.errors.length)
       throw new ConflictError("the databases changed after planning");
     return true;
   }

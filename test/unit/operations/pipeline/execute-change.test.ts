@@ -47,7 +47,7 @@ async function runSteps({
     },
     async prepare() {
       const steps = ["reserve", "attach"].filter((step) => !written.has(step));
-      return { steps, errors, digest: steps.join() };
+      return { steps, errors: [...errors], digest: steps.join() };
     },
     async commit(step, confirmLock) {
       await confirmLock();
@@ -170,6 +170,13 @@ test.each([
     expect(events).toEqual(expected);
   },
 );
+
+test("an error that appears during the prompt refuses the change, although the digest is unchanged", async () => {
+  const probeErrors: typeof errors = [];
+  const confirm = () => probeErrors.push(...errors) > 0;
+  const result = await runSteps({ errors: probeErrors, options: { reporter: { confirm } } });
+  expect(result).toEqual(["refused", false, false]);
+});
 
 test("a refused change releases the lock", async () => {
   const events: string[] = [];
