@@ -4,10 +4,11 @@
  * controllers are running.
  *
  *     npm run bench -- tenants [--tenants=N,...] [--runs=N] [--only=NAME,...] [--against=CHECKOUT] [--keep]
- *                              [--vms-on-gateways]
+ *                              [--vms-on-gateways] [--provider]
  *
  * `--against` compares with another built checkout. `--only` selects commands by their key in `COMMANDS`.
  * `--vms-on-gateways` spreads the VMs over the gateways of their zone; by default they run on one hypervisor.
+ * `--provider` gives each router a gateway port with SNAT, on one provider switch in each zone.
  * `--keep` leaves each deployment running and prints its environment; with `--runs=0`, nothing is measured.
  */
 import { loadavg } from "node:os";
@@ -22,7 +23,7 @@ import type { CommandUnderTest } from "./ctl/measure.ts";
 import { formatUsageCells, listUsageColumns, measureMedianUsage } from "./ctl/measure.ts";
 import { parseCount, selectEntries } from "./ctl/options.ts";
 import { describeMachine } from "./sync/report.ts";
-import { populateTenants, ZONES } from "./tenants/deployment.ts";
+import { connectToProviders, populateTenants, ZONES } from "./tenants/deployment.ts";
 
 /** The exit status of a dry run whose plan is valid and not empty. */
 const PENDING_CHANGES_STATUS = 2;
@@ -45,6 +46,7 @@ const { values } = parseArgs({
     against: { type: "string" },
     keep: { type: "boolean", default: false },
     "vms-on-gateways": { type: "boolean", default: false },
+    provider: { type: "boolean", default: false },
   },
 });
 // The path is relative to dist/run, because the benchmark is bundled into that directory before it runs.
@@ -71,6 +73,7 @@ async function populate(sandbox: Sandbox, tenants: number): Promise<void> {
   const router = ["lr-add vpc-new", "lrp-add vpc-new lrp-vpc-new-net 0a:00:00:00:99:01 10.99.0.1/24"];
   await sandbox.run("ovn-nbctl", joinCtlCommands(...router), "az1");
   await populateTenants(sandbox, tenants);
+  if (values.provider) await connectToProviders(sandbox, tenants);
   if (values["vms-on-gateways"])
     for (const zone of sandbox.azs.values()) await moveVmsToGateways(zone.name, zone.sb);
 }

@@ -7,6 +7,9 @@ export function reportDiagnosis(runs: number, isTrial: boolean): string {
   const measureShapes = (shapes: string, sizes: string) =>
     runBenchmark("reachability", runs, `--only=${shapes}`, `--sizes=${isTrial ? 3 : sizes}`, "--no-outage");
   const tenants = `--tenants=${isTrial ? 3 : 1000}`;
+  const commands = "--only=status,status-switch,list,drain";
+  const measureTenants = (...options: string[]) =>
+    runBenchmark("tenants", runs, tenants, "--vms-on-gateways", commands, ...options);
   return `OVN has no such commands. They run on Node.js. Each value is the median of the CPU time or of the peak memory.
 
 \`status\` in one routing domain with two zones. *Size* is the number of routers of each zone on one transit switch. In \`routers\`, they form
@@ -18,7 +21,11 @@ ${measureShapes("tags,tags-service", "100,300")}
 
 Tenants with their own transit switches in three zones. Each tenant has 20 VMs per zone, which run on the gateways.
 
-${runBenchmark("tenants", runs, tenants, "--vms-on-gateways", "--only=status,status-switch,list,drain")}`;
+${measureTenants()}
+
+The same tenants with a provider network. Each router also has a gateway port with SNAT, on one provider switch in each zone.
+
+${measureTenants("--provider")}`;
 }
 
 /** Runs another benchmark, and returns its table. */

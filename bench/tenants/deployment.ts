@@ -4,6 +4,7 @@ import { OvsdbClient } from "ovsdb-client-ts";
 import { nb } from "#core/schema/nb";
 import type { Sandbox } from "#sandbox/index";
 import { createTenants } from "#sandbox/tenants";
+import { addProviderNetwork } from "./provider-network.ts";
 import { addSecurityGroups } from "./security-groups.ts";
 
 export const ZONES = ["az1", "az2", "az3"];
@@ -22,6 +23,17 @@ export async function populateTenants(sandbox: Sandbox, tenants: number): Promis
       replica.table("Logical_Router_Static_Route").size === routes.length / ZONES.length;
     await replica.when(isComplete, { timeout: LEARN_TIMEOUT_MS }).finally(() => client.close());
   }
+  waitForFlows(sandbox);
+}
+
+/** Connects the tenants that `populateTenants` has created to one provider network in each zone. */
+export async function connectToProviders(sandbox: Sandbox, tenants: number): Promise<void> {
+  const zones = [...sandbox.azs.values()];
+  await Promise.all(zones.map((zone, i) => addProviderNetwork({ ...zone, n: i + 1 }, tenants)));
+  waitForFlows(sandbox);
+}
+
+function waitForFlows(sandbox: Sandbox): void {
   // On a busy machine, ovn-northd needs more time than `sandbox.run` allows.
   for (const zone of sandbox.azs.values())
     execFileSync("ovn-nbctl", [`--db=${zone.nb}`, "--wait=sb", "sync"], { timeout: LEARN_TIMEOUT_MS });
