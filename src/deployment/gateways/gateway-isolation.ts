@@ -5,7 +5,7 @@ import type { GatewayCandidate } from "#core/model/gateways/gateways";
 import { omitBypassed, predictFailover, resolvePortGateways } from "#core/model/gateways/gateways";
 import type { ZoneView } from "#core/model/index";
 import { listRouterPorts } from "#core/model/index";
-import { findPortSwitch } from "#core/model/workloads/switch-ports";
+import { findPortSwitch, hasLocalnetPort, listSwitchPorts } from "#core/model/workloads/switch-ports";
 import { TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import { listUnresponsiveChassis } from "../liveness/liveness.ts";
@@ -52,11 +52,11 @@ function isRouterInUse(view: ZoneView, router: LogicalRouter): boolean {
     const link = view.nbIndexes.switchPortByRouterPort.get(name);
     const ls = link && findPortSwitch(view, link);
     if (ls === undefined || TRANSIT_SWITCH_KEY.has(ls)) return peer !== null;
-    // Read the ports one by one. A provider switch has a port for each tenant, and the first of them decides.
-    return ls.ports.some((uuid) => {
-      const port = view.nb.Logical_Switch_Port.follow(uuid);
-      if (port === undefined || port === link) return false;
-      return LINK_TYPES.has(port.type) || findBoundChassis(view, port.name) !== undefined;
-    });
+    // Do not list the ports of a provider switch, which has one for each tenant.
+    if (hasLocalnetPort(view, ls)) return true;
+    return listSwitchPorts(view, ls).some(
+      (port) =>
+        port !== link && (LINK_TYPES.has(port.type) || findBoundChassis(view, port.name) !== undefined),
+    );
   });
 }
