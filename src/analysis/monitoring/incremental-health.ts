@@ -58,9 +58,8 @@ export class IncrementalHealth {
   readonly #timeout: number;
   readonly #minSeedsToShard: number;
   #shards: Shard[] = [];
-  /** Runs the checks that set `needsAllDomains`, which the other shards skip. */
+  /** Runs the checks that set `needsAllDomains`, which the other shards skip. Null unless the deployment is sharded. */
   #remainder: Shard | null = null;
-  #mode: "whole" | "sharded" | null = null;
   #inputs: SharedInputs | null = null;
   #needsAssignment = true;
   /**
@@ -288,15 +287,17 @@ export class IncrementalHealth {
   #assign(deployment: DeploymentState): void {
     this.#needsAssignment = false;
     const seeds = listSeeds(deployment);
-    const mode = this.#selectMode(deployment, seeds);
-    if (mode !== this.#mode) {
-      this.#mode = mode;
+    if (!this.#shouldShard(deployment, seeds)) {
+      if (this.#shards[0]?.seeds === null) return;
+      this.#shards = [new Shard(null, this.#timeout)];
+      this.#remainder = null;
       this.#merged = null;
-      this.#remainder = mode === "whole" ? null : new Shard(null, this.#timeout, COUNTING_CHECKS);
-      if (mode === "whole")
-        this.#shards = [this.#shards.find((shard) => shard.seeds === null) ?? new Shard(null, this.#timeout)];
+      return;
     }
-    if (mode !== "sharded") return;
+    if (this.#remainder === null) {
+      this.#remainder = new Shard(null, this.#timeout, COUNTING_CHECKS);
+      this.#merged = null;
+    }
     const { switches, routers } = this.#pruneSeeds(deployment, seeds);
     if (this.#representative && !this.#shards.includes(this.#representative)) this.#invalidateRepresented();
     this.#addSeeds("switches", switches);
@@ -307,11 +308,12 @@ export class IncrementalHealth {
     if (hasAllMembers) this.#addSeeds("routers", routers);
   }
 
-  #selectMode(deployment: DeploymentState, seeds: DomainSeeds) {
-    if (this.#shards.some((shard) => shard.awaitsIc(deployment))) return this.#mode;
-    // A change of the mode discards the results, so a deployment that shrinks stays sharded.
-    const isLarge = countSeeds(seeds) >= (this.#mode === "sharded" ? 1 : this.#minSeedsToShard);
-    return isLarge && !exceedsSharedLimit(deployment.withOptionalIc()) ? "sharded" : "whole";
+  #shouldShard(deployment: DeploymentState, seeds: DomainSeeds): boolean {
+    const isSharded = this.#remainder !== null;
+    if (this.#shards.some((shard) => shard.awaitsIc(deployment))) return isSharded;
+    // Replacing the shards discards the results, so a deployment that shrinks stays sharded.
+    const isLarge = countSeeds(seeds) >= (isSharded ? 1 : this.#minSeedsToShard);
+    return isLarge && !exceedsSharedLimit(deployment.withOptionalIc());
   }
 
   /**
