@@ -6,7 +6,7 @@ import { hostKeys } from "#core/net/port-addresses";
 import { formatAddress, parseAddress } from "#core/net/prefix";
 import { listVipPrefixes, parseVip, splitBackends } from "#core/net/vips";
 import { ROUTER_PORT_OPTION } from "#core/schema/keys/index";
-import type { LogicalRouter, LogicalRouterPort, LogicalSwitch } from "#core/schema/nb";
+import type { LoadBalancer, LogicalRouter, LogicalRouterPort, LogicalSwitch } from "#core/schema/nb";
 import { selectDistinct } from "#core/util/group-by";
 import type { DomainSelector } from "../state/deployment-scope.ts";
 import type { ScopedZone } from "./scoped-zone.ts";
@@ -32,9 +32,9 @@ export function* listExternalNeighbors(
     ...listUsedAddresses(zone),
     ...allZones.flatMap(listBackendAddresses),
   ]);
-  // Search for VIPs only if necessary, because that reads all load balancers. The `monitor` command would
-  // then evaluate every routing domain again whenever a load balancer changes.
-  const includesVips = isInterconnection || endpoints.length > 0;
+  // A server cannot search the keys of `vips`, so that requires the whole table. Other searches use the load
+  // balancers that were already read, which in the `monitor` command are those of the search for the interconnection.
+  if (isInterconnection || endpoints.length > 0) zone.nb.listAll("Load_Balancer");
   for (const ports of networks) {
     const subnetPorts = selectDistinct(ports.filter(isSelected), (port) =>
       port.networks.map(networkKey).join(),
@@ -42,18 +42,21 @@ export function* listExternalNeighbors(
     // A server cannot search `networks` for an address, because the prefix length and the IPv6 notation can vary.
     const others = groupByKeys(
       ports.filter((port) => !isSelected(port)),
-      (port) => [port._uuid, ...hostKeys(port.networks)],
+      getPortKeys,
     );
     for (const key of keys) {
       const address = parseAddress(key);
       if (address === null || !subnetPorts.some((port) => isOnPortNetwork(port, address))) continue;
-      const owners = [...findNatOwners(zone, key), ...(includesVips ? findVipOwners(zone, key) : [])];
+      const owners = [...findNatOwners(zone, key), ...findVipOwners(zone, key)];
       yield* [key, ...owners.flatMap((router) => router.ports)].flatMap(
         (lookupKey) => others.get(lookupKey) ?? [],
       );
     }
   }
 }
+
+/** The `monitor` command repeats the search for each shard whenever a port of an external network changes. */
+const getPortKeys = memoizeByIdentity((port: LogicalRouterPort) => [port._uuid, ...hostKeys(port.networks)]);
 
 /** Returns no ports unless the switch is an external network. */
 function listRouterPorts(zone: ScopedZone, row: LogicalSwitch): LogicalRouterPort[] {
@@ -82,17 +85,17 @@ function findNatOwners({ nb }: ScopedZone, address: string): LogicalRouter[] {
   return rules.flatMap(({ _uuid }) => nb.list("Logical_Router", "nat", _uuid));
 }
 
-/** A server cannot search the keys of `vips`, so this reads the whole table. */
-const indexLoadBalancers = memoizeByIdentity(({ nb }: ScopedZone) =>
-  groupByKeys(nb.listAll("Load_Balancer"), (row) => hostKeys(listVipPrefixes(row))),
-);
+function listVipKeys(row: LoadBalancer): string[] {
+  return hostKeys(listVipPrefixes(row));
+}
 
-function findVipOwners(zone: ScopedZone, address: string): LogicalRouter[] {
-  const { nb } = zone;
-  return (indexLoadBalancers(zone).get(address) ?? []).flatMap(({ _uuid }) => [
-    ...nb.list("Logical_Router", "load_balancer", _uuid),
-    ...nb
-      .list("Load_Balancer_Group", "load_balancer", _uuid)
-      .flatMap((group) => nb.list("Logical_Router", "load_balancer_group", group._uuid)),
-  ]);
+function findVipOwners({ nb }: ScopedZone, address: string): LogicalRouter[] {
+  return nb
+    .findFetched("Load_Balancer", "address of a VIP", listVipKeys, address)
+    .flatMap(({ _uuid }) => [
+      ...nb.list("Logical_Router", "load_balancer", _uuid),
+      ...nb
+        .list("Load_Balancer_Group", "load_balancer", _uuid)
+        .flatMap((group) => nb.list("Logical_Router", "load_balancer_group", group._uuid)),
+    ]);
 }

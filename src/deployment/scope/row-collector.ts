@@ -538,8 +538,9 @@ export class RowCollector {
       if (!hasAllPorts(zone, row)) return;
       const isExternal = listExternalPorts(zone, row) !== null;
       for (const port of ports) {
-        if (!isExternal || (port.type !== "router" && port.type !== "switch"))
-          this.#addSwitchPort(zone, port);
+        // A port with the address `unknown` can receive the packets of every domain.
+        const isLink = port.type === "router" || port.type === "switch";
+        if (!isExternal || !isLink || port.addresses.includes("unknown")) this.#addSwitchPort(zone, port);
         if (transit !== undefined) this.#addPortName(port.name);
       }
     });

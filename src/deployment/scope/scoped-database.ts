@@ -213,6 +213,18 @@ export class ScopedDatabase<D extends DatabaseName> {
     return this.#getTable(table).indexBy(index, getKey).find(true) as readonly RowOf<D, T>[];
   }
 
+  /** Like `filterFetched`, for the rows for which `listKeys` returns `key`. */
+  findFetched<T extends TableOf<D>>(
+    table: T,
+    index: string,
+    listKeys: (row: RowOf<D, T>) => string[],
+    key: string,
+  ) {
+    // The casts are safe because the rows come from `table`.
+    const getKeys = listKeys as (row: AnyRow) => string[];
+    return this.#getTable(table).indexBy(index, getKeys).find(key) as readonly RowOf<D, T>[];
+  }
+
   /** Lists the UUIDs of all switches, including those that have not been read. */
   listSwitchUuids(this: ScopedDatabase<"nb">): readonly string[] {
     return (

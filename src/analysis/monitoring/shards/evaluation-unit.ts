@@ -13,6 +13,9 @@ import { ReadSet } from "#deployment/state/read-set";
 import { isUnusedHypervisorChange, listUsedChassis } from "./hypervisors.ts";
 import type { SharedInputs } from "./shared-inputs.ts";
 
+/** Rows, which are immutable and therefore compared by identity, and texts that stand for a part of some rows. */
+export type Dependencies = Set<AnyRow | string>;
+
 /** The arguments of one analysis. */
 export interface EvaluationInput {
   /** The selected domains. */
@@ -43,13 +46,18 @@ export abstract class EvaluationUnit<Result extends object = object> {
   duration = 0;
   /** The part of `duration` in which the process was running, and not suspended or waiting for a CPU. */
   cpuTime = 0;
-  #rows: ReadonlySet<AnyRow> = new Set();
+  #dependencies: Dependencies = new Set();
   #usedChassis: ReadonlySet<unknown> = new Set();
   /** The analyses use copies of the domains' rows, so only the search reads the tables of these rows. */
   #searchReads = new ReadSet();
   #analysisReads = new ReadSet();
 
   protected abstract analyze(input: EvaluationInput): Steps<Result>;
+
+  /** Lists the inputs of `analyze` among the rows that a search has selected. By default, these are all rows. */
+  protected listDependencies(_collector: RowCollector, rows: readonly AnyRow[]): Dependencies {
+    return new Set(rows);
+  }
 
   /** Requests an evaluation. */
   invalidate(): void {
@@ -104,16 +112,17 @@ export abstract class EvaluationUnit<Result extends object = object> {
 
   /**
    * Builds the state that contains the routing domains of `seeds`. Returns null if the previous result can be
-   * kept, because `isValid` is set and the domains have the same rows as before.
+   * kept, because `isValid` is set and the domains have the same dependencies as before.
    */
   #select(unscoped: DeploymentState, seeds: DomainSelector, isValid: boolean): DeploymentState | null {
     this.#searchReads = new ReadSet();
     const tracked = new DeploymentState(unscoped.dumps, this.#searchReads.track(unscoped.rows));
     const collector = RowCollector.search(tracked, seeds);
     const rows = [...new Set(collector.listDatabases().flatMap(({ source }) => source.listSelected()))];
-    // A row is immutable, so a changed row is another object.
-    if (isValid && rows.length === this.#rows.size && rows.every((row) => this.#rows.has(row))) return null;
-    this.#rows = new Set(rows);
+    const [earlier, current] = [this.#dependencies, this.listDependencies(collector, rows)];
+    if (isValid && current.size === earlier.size && [...current].every((own) => earlier.has(own)))
+      return null;
+    this.#dependencies = current;
     this.#usedChassis = listUsedChassis(unscoped, rows);
     this.#analysisReads = this.#searchReads;
     const whole = new DeploymentState(keepDownGateways(unscoped.withOptionalIc()), unscoped.rows);

@@ -4,6 +4,7 @@ import type { DoctorCheck } from "#analysis/doctor/index";
 import { DOCTOR_CHECKS, FindingConfirmer } from "#analysis/doctor/index";
 import type { Steps } from "#core/util/steps";
 import type { DeploymentState } from "#deployment/state/deployment-state";
+import { listDependencies } from "./dependencies.ts";
 import type { EvaluationInput } from "./evaluation-unit.ts";
 import { EvaluationUnit } from "./evaluation-unit.ts";
 import type { HealthSummary } from "./health-summary.ts";
@@ -50,6 +51,7 @@ export class Shard extends EvaluationUnit<ShardResult> {
    * unknown, such as the paths to peers. It is also a baseline for the first result after the outage.
    */
   resultWithIc: ShardResult | null = null;
+  protected override listDependencies = listDependencies;
   readonly #checks: readonly DoctorCheck[];
   readonly #tracker: FindingConfirmer;
 
