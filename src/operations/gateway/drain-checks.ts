@@ -236,7 +236,7 @@ export function findResetWarnings(
     .map(({ name }) => name);
   return summarizeNames("port", ports).map((names) => ({
     zone,
-    text: `another client set the gateway priorities of ${names} after ${chassis} was drained; ${consequence}`,
+    text: `another client set the gateway priorities of ${names} after the drain of ${chassis} was planned; ${consequence}`,
   }));
 }
 

@@ -9,7 +9,7 @@ export const UNDERLAY_NOTE = "The underlay was not tested; run ovn-icctl gateway
 /** The description of each drain state. Each text completes the sentence "The gateway is ...". */
 export const DRAIN_STATE_TEXTS: Readonly<Record<GatewayDrainState, string>> = {
   drained: "drained",
-  reverted: "drained, but another client reset its priorities",
+  reverted: "drained, but has the highest priority on a port",
   "still-active": "drained, but still active: no other gateway took over",
   "still-used": "drained, but another zone still sends traffic to it",
 };

@@ -299,7 +299,7 @@ itReports("IC0418", [
   [
     "a drained gateway with the highest priority",
     (f) => mutate(addStandby(f, "gw1", "gw3"), drain("gw1")),
-    "drain reverted: gateway gw1 has the highest priority again on port lr1-ts1; do not",
+    "gateway gw1 is drained, but has the highest priority on port lr1-ts1; do not",
   ],
   [
     "a drained gateway that is still active",

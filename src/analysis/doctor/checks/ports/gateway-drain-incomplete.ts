@@ -10,7 +10,7 @@ export const gatewayDrainIncomplete = defineCheck({
   subject: "interconnection",
   severity: "warning",
   degrades: "failure-foreseeable",
-  title: "a drained gateway is still active, or has the highest priority again",
+  title: "a drained gateway is still active, or has the highest priority on a port",
   requires: [],
   stage: "gateways",
   inChange: { find: findDrainedGatewayUses },
@@ -26,7 +26,7 @@ export const gatewayDrainIncomplete = defineCheck({
       const more = ports.length > 1 ? ` and ${ports.length - 1} more` : "";
       const finding =
         state === "reverted"
-          ? `drain reverted: gateway ${name} has the highest priority again`
+          ? `gateway ${name} is drained, but has the highest priority`
           : `drain incomplete: gateway ${name} is still active`;
       yield {
         zone: zone.name,
