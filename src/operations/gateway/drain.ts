@@ -2,7 +2,8 @@
 
 import type { Uuid } from "ovsdb-client-ts";
 import { isIcGateway, listGatewayChassis } from "#core/model/gateways/chassis";
-import { listDrainedGateways } from "#core/model/index";
+import { findSavedPriority } from "#core/model/gateways/gateways";
+import { hasGatewayDrainRecord, listDrainedGateways } from "#core/model/index";
 import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import { IS_REMOTE_KEY } from "#core/schema/keys/index";
 import { is, requireArguments } from "#core/util/arguments";
@@ -75,8 +76,8 @@ export async function drainGateway(
         ...(isLate ? [] : findResetWarnings(zone, chassis, "draining the gateway again", isPlanned)),
         ...findMoveWarnings(zone, chassis, true, await listUnattachedPorts(session, zone, chassis)),
       ],
-      // A late round rolls back only its own ports, because all zones have followed the earlier moves.
-      reversal: isLate
+      // A late round or a repeated drain rolls back only its own ports, because the earlier moves have succeeded.
+      reversal: hasGatewayDrainRecord(zone.view, chassis)
         ? { argv }
         : { argv, edit: buildEdit(zone.name, chassis, false), state: `${chassis} is not drained` },
       awaitedPorts: listMovedPorts(zone, chassis),
@@ -169,9 +170,19 @@ function findLocalGateway({ zones }: DeploymentState, name: string) {
     const registered = chassisRows.filter((row) => isIcGateway(row) && !IS_REMOTE_KEY.get(row));
     return [...rows.nb.table("NB_Global")].flatMap(({ options }) => {
       const drained = listDrainedGateways(options);
+      // An incomplete undrain has removed the mark, but left some saved priorities.
+      const isPartlyDrained = (chassis: string) =>
+        drained.length === 0 &&
+        [...rows.nb.table("Gateway_Chassis"), ...rows.nb.table("HA_Chassis")].some(
+          (row) => row.chassis_name === chassis && findSavedPriority(row) !== undefined,
+        );
       return [...new Set([...drained, ...registered.map((row) => row.name)])]
         .filter((chassis) => names.includes(chassis) || onHost.some((row) => row.name === chassis))
-        .map((chassis) => ({ zone, chassis, isDrained: drained.includes(chassis) }));
+        .map((chassis) => ({
+          zone,
+          chassis,
+          isDrained: drained.includes(chassis) || isPartlyDrained(chassis),
+        }));
     });
   });
   const matches = all.some(({ isDrained }) => isDrained) ? all.filter(({ isDrained }) => isDrained) : all;

@@ -165,3 +165,20 @@ test("an undrain commits its plan, and then restores a port that was drained dur
   expect([prompts.count, ...summarize(result)]).toEqual([1, "applied", "verified"]);
   expect(await readGw1()).toEqual({ "lr1-ts1": 20, t2: 20 });
 });
+
+test("a repeated drain that is rolled back leaves the ports of the first drain on their new gateway", async () => {
+  const { run, addTenant, stopClaiming, readGw1 } = await startPlatform();
+  expect(await run("gateway drain gw1 --yes")).toMatchObject({ status: 0 });
+  await addTenant(1);
+  await stopClaiming();
+  expect(await run("gateway drain gw1 --yes", /^(verification|move)/)).toMatchObject({ status: 4 });
+  expect(await readGw1()).toEqual({ "lr1-ts1": 0, t1: 20 });
+});
+
+test("without IC-NB, an undrain restores the priorities that an incomplete undrain has left", async () => {
+  const { run, write, readGw1 } = await startPlatform();
+  expect(await run("gateway drain gw1 --yes")).toMatchObject({ status: 0 });
+  await write("remove NB_Global . options ovn-ic-drained-gateway-gw1");
+  await run("gateway undrain gw1 --yes --ic-nb-db=unix:/nonexistent");
+  expect(await readGw1()).toEqual({ "lr1-ts1": 20 });
+});
