@@ -6,7 +6,7 @@ import type { TunnelCause } from "./tunnel-record.ts";
 /** The names of the two gateways of a tunnel, sorted. */
 export type GatewayPair = readonly [string, string];
 
-/** @internal One cause of failed probes. It refers to no row, and has no time of a record, so the monitor can compare it. */
+/** One cause of failed probes. It refers to no row, and has no time of a record, so the monitor can compare it. */
 export interface ObservedFault {
   readonly kind: "tunnel-down" | "large-packets-lost" | "hypervisors-unreachable";
   readonly id: FaultId;

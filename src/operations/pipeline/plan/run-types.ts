@@ -60,7 +60,7 @@ export interface EditPlan extends PreparedPlan<EditStep> {
   readonly annotate: NameAnnotator;
 }
 
-/** @internal The parts of a plan that a reviewer approves. A saved plan has them too. */
+/** The parts of a plan that a reviewer approves. A saved plan has them too. */
 export interface ApprovedPlan
   extends Pick<EditPlan, "digest" | "impact" | "paths" | "domainJoins" | "connections"> {
   readonly steps: readonly Pick<EditStep, "rows">[];
