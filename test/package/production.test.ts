@@ -407,7 +407,7 @@ describe("on Debian 13", () => {
   test("the crontab line replaces the controller of az1", async () => {
     // The zone has no controller until the first run.
     allowWarnings(/monitor: error: IC02\d\d az1: /);
-    const crontab = readCodeBlock("docs/scripting.md", "Running sync from cron", "crontab");
+    const crontab = readCodeBlock("docs/synchronization.md", "Running sync from cron", "crontab");
     await on("az1").runScript(`systemctl disable --now ovn-ic; crontab - <<'END'\n${crontab}END`);
     await expectWorkingCronDeployment();
   });

@@ -113,7 +113,7 @@ test("the chart has the release's version and image, and the chart's source is u
 });
 
 test("the guide's commands for the chart yield pods with the release's image", async () => {
-  const guide = readFileSync(join(ROOT, "docs/installation.md"), "utf8").replaceAll("VERSION", VERSION);
+  const guide = readFileSync(join(ROOT, "docs/kubernetes.md"), "utf8").replaceAll("VERSION", VERSION);
   const [save = "", install = ""] = guide.match(/^helm .*$/gm) ?? [];
   const cwd = mkdtempSync(join(checkout, "download-"));
   copyFileSync(join(release, CHART), join(cwd, CHART));

@@ -16,6 +16,7 @@ const PAGES = [
   "monitoring",
   "troubleshooting",
   "installation",
+  "synchronization",
   "scripting",
 ].map((name) => `docs/${name}.md`);
 

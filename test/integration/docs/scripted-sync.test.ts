@@ -1,4 +1,4 @@
-// Runs the commands from docs/scripting.md and contrib/systemd against a sandbox.
+// Runs the commands from docs/synchronization.md and contrib/systemd against a sandbox.
 import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
@@ -21,7 +21,7 @@ function runScheduled(sandbox: Sandbox, line: string) {
 }
 
 test.each([
-  ["the crontab line", extract("docs/scripting.md", CRONTAB_PATTERN)],
+  ["the crontab line", extract("docs/synchronization.md", CRONTAB_PATTERN)],
   ["the systemd service", extract("contrib/systemd/ovn-ic-sync.service", /^ExecStart=(.*)$/m)],
 ])("%s syncs one zone silently, and exits 3 while a daemon is active", async (_, line) => {
   const sandbox = await startTestSandbox({ northd: false });
@@ -39,7 +39,7 @@ test.each([
 });
 
 test("the README shows the same crontab line", () => {
-  expect(extract("README.md", CRONTAB_PATTERN)).toBe(extract("docs/scripting.md", CRONTAB_PATTERN));
+  expect(extract("README.md", CRONTAB_PATTERN)).toBe(extract("docs/synchronization.md", CRONTAB_PATTERN));
 });
 
 test("sync rejects more than one zone", async () => {

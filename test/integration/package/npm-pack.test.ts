@@ -322,13 +322,14 @@ test(
     const options = { cwd: project, env };
     const tables = await run(process.execPath, ["example0.js"], options);
     const outputs = [`${tables.stdout.trim().split("\n").sort().join("\n")}\n`];
-    outputs.push(await startExample("example1.js", options));
+    outputs.push((await run(process.execPath, ["example1.js"], options)).stdout);
+    outputs.push(await startExample("example2.js", options));
 
     await sandbox.run("ovn-nbctl", ["lr-route-add", "lr1", "10.99.0.0/16", "10.0.2.2"], "az2");
     const az2 = createTestController(sandbox, "az2");
     az2.start();
     await settle(sandbox, az2);
-    outputs.push((await run(process.execPath, ["example2.js"], options)).stdout);
+    outputs.push((await run(process.execPath, ["example3.js"], options)).stdout);
 
     const conflictingRouter = joinCtlCommands(
       "lr-add lr3",
@@ -336,11 +337,11 @@ test(
     );
     await sandbox.run("ovn-nbctl", conflictingRouter, "az1");
     for (const n of [1, 2]) await claimGatewayPorts(sandbox, `az${n}`, `gw${n}`);
-    outputs.push(await startExample("example3.js", options), await startExample("example4.js", options));
+    outputs.push(await startExample("example4.js", options), await startExample("example5.js", options));
     const responses: string[] = [];
     for (const { groups } of text.matchAll(REQUEST_PATTERN))
       responses.push(await sendRequest(project, { ...groups }));
-    outputs.push((await run(process.execPath, ["example5.js"], options)).stdout);
+    outputs.push((await run(process.execPath, ["example6.js"], options)).stdout);
 
     const printed = text
       .replace(
