@@ -95,10 +95,11 @@ for n in 1 2; do
 done
 in_az2 ovn-nbctl lr-route-add lr2 10.99.0.0/16 10.0.2.2
 
-title "Create a transit switch, and copy it to each zone; --cron records that the zone runs no daemon"
+title "Create a transit switch, and copy it to each zone; --cron records an hourly job instead of a daemon"
 run ovn-ic-nbctl ts-add ts1
-run in_az1 ovn-icctl sync --cron --quiet
-run in_az2 ovn-icctl sync --cron --quiet
+# No job really runs. With a short interval, status would soon report it as overdue in a sandbox left by --keep.
+run in_az1 ovn-icctl sync --cron=3600 --quiet
+run in_az2 ovn-icctl sync --cron=3600 --quiet
 
 title "Attach each router to the transit switch"
 for n in 1 2; do
