@@ -353,3 +353,19 @@ test(
   },
   PACK_TIMEOUT_MS,
 );
+
+test(
+  "the library example of README.md compiles and prints the documented output",
+  async () => {
+    const [example] = readFileSync(join(repository, "README.md"), "utf8").matchAll(EXAMPLE_PATTERN);
+    const project = await createProject("readme");
+    writeFileSync(join(project, "example.ts"), example?.groups?.["code"] ?? "");
+    await compile(project);
+
+    const sandbox = await startTwoSyncedZones();
+    const env = { ...process.env, ...sandbox.env };
+    const { stdout } = await run(process.execPath, ["example.js"], { cwd: project, env });
+    expect(stdout).toBe(example?.groups?.["output"]);
+  },
+  PACK_TIMEOUT_MS,
+);
