@@ -134,10 +134,11 @@ function describeMove({ removedCrossings, addedCrossings }: ReachabilityChange):
   const now = listEnds(addedCrossings);
   const removed = old.filter((end) => !now.includes(end));
   const added = now.filter((end) => !old.includes(end));
-  if (old.length === 0)
-    return `moved: traffic also uses ${formatNameList(listDistinct(addedCrossings.map(describeLink)))}`;
-  if (removed.length === 0 && added.length === 0) return "moved to other ports of the same gateways";
-  return `moved from ${formatNameList(removed.length > 0 ? removed : old)} to ${formatNameList(added.length > 0 ? added : now)}`;
+  if (removed.length > 0)
+    return `moved from ${formatNameList(removed)} to ${formatNameList(added.length > 0 ? added : now)}`;
+  if (added.length === 0) return "moved to other ports of the same gateways";
+  const links = addedCrossings.filter((crossing) => listEnds([crossing]).some((end) => added.includes(end)));
+  return `moved: traffic also uses ${formatNameList(listDistinct(links.map(describeLink)))}`;
 }
 
 /** Returns the same text for both directions. */

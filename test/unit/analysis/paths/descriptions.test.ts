@@ -24,6 +24,7 @@ const move = (removedCrossings: PathCrossing[], addedCrossings: PathCrossing[]) 
   ({ effect: "moved", removedCrossings, addedCrossings }) as const;
 
 const [TS1, TS2] = [createCrossing("ts1"), createCrossing("ts2")];
+const OTHER_PORT = { ...TS1, from: { ...TS1.from, port: "other" } };
 
 test("changes are ordered by effect, then by grade, and then by the number of paths", () => {
   expect(
@@ -58,12 +59,7 @@ test("a summary of other objects than changes is rejected", () => {
 
 test.each<[string, PathCrossing[], PathCrossing[], string]>([
   ["only adds a link", [], [TS2], "moved: traffic also uses ts2 between az1/gw1 and az2/gw2"],
-  [
-    "keeps both gateways",
-    [TS1],
-    [{ ...TS1, from: { ...TS1.from, port: "other" } }],
-    "moved to other ports of the same gateways",
-  ],
+  ["keeps both gateways", [TS1], [OTHER_PORT], "moved to other ports of the same gateways"],
   [
     "ends at a port without a known gateway",
     [TS1],
@@ -72,14 +68,20 @@ test.each<[string, PathCrossing[], PathCrossing[], string]>([
   ],
   [
     "only adds a gateway",
-    [TS1],
-    [TS1, createCrossing("ts1", "gw3")],
-    "moved from az1/gw1 on ts1, az2/gw2 on ts1 to az1/gw3 on ts1",
+    [],
+    [createCrossing("ts1", "gw3")],
+    "moved: traffic also uses ts1 between az1/gw3 and az2/gw2",
   ],
   [
-    "only removes a gateway",
-    [TS1, createCrossing("ts1", "gw3")],
+    "replaces a port and adds a gateway",
     [TS1],
+    [OTHER_PORT, createCrossing("ts1", "gw3")],
+    "moved: traffic also uses ts1 between az1/gw3 and az2/gw2",
+  ],
+  [
+    "replaces a port and removes a gateway",
+    [TS1, createCrossing("ts1", "gw3")],
+    [OTHER_PORT],
     "moved from az1/gw3 on ts1 to az1/gw1 on ts1, az2/gw2 on ts1",
   ],
 ])("describes a move that %s", (_, removed, added, text) => {
