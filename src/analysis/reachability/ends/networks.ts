@@ -397,12 +397,13 @@ function listLostNetworks(domain: DomainState): NetworkState[] {
 
 /** Groups the VIPs and the NAT rules of a router by their address, as a canonical prefix. */
 export function groupServiceAddresses({ view, router }: Pick<DomainRouter, "view" | "router">) {
-  const vips = listLoadBalancers(view, router).flatMap(({ vips, protocol }) =>
-    [...vips].map(([vip, backends]) => ({
+  const vips = listLoadBalancers(view, router).flatMap((loadBalancer) =>
+    [...loadBalancer.vips].map(([vip, backends]) => ({
       text: vip,
       port: parseVipPort(vip),
-      protocol: protocol ?? "tcp",
+      protocol: loadBalancer.protocol ?? "tcp",
       isIdle: backends.trim() === "",
+      loadBalancer,
     })),
   );
   const translated = view.nb.NAT.follow(router.nat).map(({ type, external_ip: text }) => ({
@@ -410,6 +411,7 @@ export function groupServiceAddresses({ view, router }: Pick<DomainRouter, "view
     port: null,
     protocol: type === "snat" ? null : "tcp",
     isIdle: false,
+    loadBalancer: null,
   }));
   const byAddress = groupByKeys([...vips, ...translated], ({ text }) => {
     const prefix = parseVip(text);

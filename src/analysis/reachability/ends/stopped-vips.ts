@@ -3,26 +3,21 @@
  * only a comparison of two states shows this loss.
  */
 
+import { isDeepStrictEqual } from "node:util";
 import type { PathCause } from "#analysis/paths/paths";
 import type { TraceService } from "#analysis/routing/packet";
-import {
-  groupByKeys,
-  joinKey,
-  listLoadBalancers,
-  loadBalancerRef,
-  memoizeByIdentity,
-} from "#core/model/index";
+import { groupByKeys, joinKey, loadBalancerRef, memoizeByIdentity } from "#core/model/index";
 import { listPortAddresses, listSwitchPorts } from "#core/model/workloads/switch-ports";
 import type { Prefix } from "#core/net/prefix";
 import { formatAddress, formatPrefix, parsePrefix } from "#core/net/prefix";
-import { parseVip, parseVipPort, splitBackends } from "#core/net/vips";
+import { parseVip, splitBackends } from "#core/net/vips";
 import { selectDistinct } from "#core/util/group-by";
 import { formatNameList } from "#core/util/summarize-names";
 import { listRunningVms } from "#deployment/ports/running-vms";
 import type { DomainRouter } from "./domains.ts";
 import { createNetworkLookup, findInterface } from "./network-lookup.ts";
 import type { LocatedNetwork, NetworkState, PathEnd, Vip } from "./networks.ts";
-import { listOwnNetworks } from "./networks.ts";
+import { groupServiceAddresses, listOwnNetworks } from "./networks.ts";
 
 /** A backend is `unknown` if it can be a host that OVN does not bind, or is in a zone that was not read. */
 type BackendState = "running" | "not-running" | "unknown";
@@ -61,7 +56,7 @@ export function findStoppedVip(network: LocatedNetwork, request: TraceService | 
     vips.find(
       ({ service }) => service && service.protocol === request?.protocol && service.port === request.port,
     ) ?? vips.find(({ service }) => service === null);
-  if (vip === undefined || !stoppedVips.includes(vip)) return null;
+  if (vip === undefined || !stoppedVips.some((stopped) => isDeepStrictEqual(stopped, vip))) return null;
   const { loadBalancer: row } = vip;
   const backends = formatNameList(vip.backends.map(formatAddress));
   const text = `no backend of ${vip.text} in load balancer ${row.name} is a running VM: ${backends}`;
@@ -98,26 +93,22 @@ function createBackendLookup(ends: readonly PathEnd[], index: number): (backend:
   };
 }
 
-function listVips({ owner, key }: NetworkState): readonly Vip[] {
-  return (owner && indexVips(owner).get(key)) ?? [];
-}
+const getServiceAddresses = memoizeByIdentity((owner: DomainRouter) => groupServiceAddresses(owner));
 
-const indexVips = memoizeByIdentity(({ view, router }: DomainRouter) => {
-  // No probe uses SCTP.
-  const loadBalancers = listLoadBalancers(view, router).filter(({ protocol }) => protocol !== "sctp");
-  const vips = loadBalancers.flatMap((loadBalancer) =>
-    Array.from(loadBalancer.vips, ([text, backends]): Vip => {
-      const port = parseVipPort(text);
-      const protocol = loadBalancer.protocol === "udp" ? "udp" : "tcp";
-      return {
-        text,
-        service: port === null ? null : { protocol, port },
-        loadBalancer: loadBalancerRef(loadBalancer),
-        backends: splitBackends(backends).flatMap((backend) => parseVip(backend) ?? []),
-      };
-    }),
-  );
-  return groupByKeys(vips, ({ text }) => [parseVip(text) ?? []].flat().map(formatPrefix));
+const listVips = memoizeByIdentity(({ owner, key }: NetworkState): readonly Vip[] => {
+  const entries = (owner && getServiceAddresses(owner).get(key)) ?? [];
+  return entries.flatMap(({ text, port, protocol, loadBalancer }): Vip | [] => {
+    // Skip NAT rules, and SCTP, which no probe uses.
+    if (loadBalancer === null || protocol === "sctp") return [];
+    return {
+      text,
+      service: port === null ? null : { protocol: protocol === "udp" ? "udp" : "tcp", port },
+      loadBalancer: loadBalancerRef(loadBalancer),
+      backends: splitBackends(loadBalancer.vips.get(text) ?? "").flatMap(
+        (backend) => parseVip(backend) ?? [],
+      ),
+    };
+  });
 });
 
 /** Returns a function that finds the state of an address on a network of VMs. */
