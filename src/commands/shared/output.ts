@@ -100,11 +100,14 @@ export function printJson(command: string, body: object): void {
   writeEscaped(1, formatJsonOutput(command, { ...body, ...remarks }));
 }
 
-let prepareHint: ((hint: Hint) => Hint) | undefined;
+/** An error whose hints `runSubcommand` adapts for the terminal. The JSON output has the original hints. */
+export class TerminalError extends ProblemError {
+  readonly prepareHint: (hint: Hint) => Hint;
 
-/** Sets how `runSubcommand` adapts the hints of an error. This layer does not know the command's databases. */
-export function prepareErrorHintsWith(prepare: (hint: Hint) => Hint): void {
-  prepareHint = prepare;
+  constructor(cause: ProblemError, prepareHint: (hint: Hint) => Hint) {
+    super(cause.message, { code: cause.code, hints: cause.hints, cause });
+    this.prepareHint = prepareHint;
+  }
 }
 
 /** Runs a subcommand and sets the exit status. Prints a `ProblemError` and its hints on standard error. */
@@ -117,6 +120,7 @@ export async function runSubcommand(name: string, work: () => Promise<number>): 
   } catch (error) {
     if (!(error instanceof ProblemError)) throw error;
     recordFailure("failed", error);
+    const prepareHint = error instanceof TerminalError ? error.prepareHint : undefined;
     writeEscaped(2, `ovn-icctl ${name}: ${formatError(error, prepareHint)}\n`);
     process.exitCode = EXIT_STATUS.unknown;
   } finally {

@@ -91,7 +91,7 @@ export function formatPlan(
   const diffs = steps.map((step) => ({ ...describeDiff(step), rows: step.rows.map(presentRow) }));
   const lines = [
     ...(commands
-      ? steps.flatMap((step) => [formatTransaction(describeStep(step)), ""])
+      ? steps.flatMap((step) => [formatTransaction(describeStep(step), palette.ctlTargets), ""])
       : formatDatabaseDiffs(diffs, palette, verbose)),
     ...formatPlanSummary(
       steps.flatMap(({ rows }) => rows),
@@ -161,7 +161,10 @@ function formatProblem(
   const line = `${zone === null ? "" : `${zone}: `}${text}${label === undefined ? "" : ` (${label})`}`;
   const printableHints = hints.map((hint) =>
     typeof hint === "object" && "argv" in hint
-      ? toPrintable(formatCommandHint(addHintTarget(hint, zone)), Number.POSITIVE_INFINITY)
+      ? toPrintable(
+          formatCommandHint(addHintTarget(hint, palette.ctlTargets, zone)),
+          Number.POSITIVE_INFINITY,
+        )
       : toPrintable(formatCommandHint(hint)),
   );
   return [

@@ -82,13 +82,14 @@ export async function runOperation<Result extends ChangeResult>(
 /** Opens a session, runs an operation in it as `runOperation` does, and returns the exit status. */
 export function runInSession(
   command: string,
-  options: RunChangeOptions,
+  options: Omit<RunChangeOptions, "ctlTargets">,
   operation: (session: ChangeSession, options: ChangeOptions) => Promise<ChangeResult>,
   part?: SessionPart,
 ): Promise<number> {
   return withChangeSession(
     options,
-    async (session) => (await runOperation(command, options, (run) => operation(session, run))).exitStatus,
+    async (session, ctlTargets) =>
+      (await runOperation(command, { ...options, ctlTargets }, (run) => operation(session, run))).exitStatus,
     part,
   );
 }
@@ -120,7 +121,11 @@ async function printResult(result: ChangeResult, options: RunChangeOptions): Pro
   }
   const isVerified = verification.result === "verified";
   if (isVerified && (json || omit === "all")) return;
-  const palette = await selectPalette(isVerified ? process.stdout : process.stderr, process.env);
+  const palette = await selectPalette(
+    isVerified ? process.stdout : process.stderr,
+    process.env,
+    options.ctlTargets,
+  );
   (isVerified ? print : printError)(formatVerification(verification, result, palette, options.verbose));
 }
 

@@ -1,5 +1,6 @@
 // Shows the progress of a change on the terminal, and asks for confirmation.
 
+import type { CtlTargets } from "#commands/shared/colors";
 import { selectPalette } from "#commands/shared/colors";
 import { writeEscaped } from "#commands/shared/index";
 import { print, printError } from "#commands/shared/output";
@@ -19,6 +20,7 @@ export interface ReportOptions extends WriteOptions {
    * and errors are always printed.
    */
   readonly omit?: "unchanged" | "all";
+  readonly ctlTargets: CtlTargets;
 }
 
 /** Asks on the terminal whether to apply the plan that has just been shown. */
@@ -63,13 +65,13 @@ export class TerminalReporter implements ChangeReporter {
   }
 
   async onPlan(plan: EditPlan): Promise<void> {
-    const { dryRun = false, yes = false, json = false, omit, verbose } = this.#options;
+    const { dryRun = false, yes = false, json = false, omit, verbose, ctlTargets } = this.#options;
     // If there is no prompt, omit the manual steps here, because they are printed with the result shortly
     // afterwards.
     const manualSteps = dryRun || !yes ? plan.manualSteps : [];
     const [stdout, stderr] = await Promise.all([
-      selectPalette(process.stdout, process.env),
-      selectPalette(process.stderr, process.env),
+      selectPalette(process.stdout, process.env, ctlTargets),
+      selectPalette(process.stderr, process.env, ctlTargets),
     ]);
     if (!json && omit !== "all" && plan.steps.length > 0) print(formatPlan(plan, stdout, this.#options));
     if (!json && omit === undefined && plan.steps.length === 0)

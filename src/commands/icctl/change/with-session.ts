@@ -1,13 +1,16 @@
 import { OvsdbError } from "ovsdb-client-ts";
+import type { CtlTargets } from "#commands/shared/colors";
 import { getConnections } from "#commands/shared/databases/connections";
 import { resolveDeploymentEndpoints } from "#commands/shared/databases/endpoints";
 import { CommandError } from "#commands/shared/index";
+import { TerminalError } from "#commands/shared/output";
 import { showProgress } from "#commands/shared/progress";
+import { ProblemError } from "#core/util/problem";
 import type { DomainSelector } from "#deployment/state/deployment-scope";
 import type { IcTableSelection } from "#operations/pipeline/index";
 import { ChangeSession, listWaivedZones } from "#operations/pipeline/index";
 import { setUpV8 } from "#platform/v8-tuning";
-import { setCtlTargets } from "../databases/ctl-target.ts";
+import { addHintTarget, getCtlTargets } from "../databases/ctl-target.ts";
 import type { WriteOptions } from "./options.ts";
 
 /** The part of a deployment that a command needs. */
@@ -29,7 +32,7 @@ export interface SessionPart {
  */
 export async function withChangeSession<T>(
   options: WriteOptions,
-  work: (session: ChangeSession) => Promise<T>,
+  work: (session: ChangeSession, ctlTargets: CtlTargets) => Promise<T>,
   part: SessionPart = {},
 ): Promise<T> {
   setUpV8();
@@ -40,10 +43,12 @@ export async function withChangeSession<T>(
     waivedZones: listWaivedZones(options.allow),
     ...part,
   });
+  const ctlTargets = getCtlTargets(endpoints, session.deployment());
   try {
-    setCtlTargets(endpoints, session.deployment());
-    return await work(session);
+    return await work(session, ctlTargets);
   } catch (error) {
+    if (error instanceof ProblemError)
+      throw new TerminalError(error, (hint) => addHintTarget(hint, ctlTargets));
     throw error instanceof OvsdbError ? new CommandError(error.message) : error;
   } finally {
     await session.close();

@@ -2,38 +2,26 @@
 // the default database of the shell, which can belong to another zone.
 
 import { CTL_PROGRAMS } from "#analysis/fixes/fixes";
-import { prepareErrorHintsWith } from "#commands/shared/output";
-import type { DatabaseEndpoint, DeploymentEndpoints } from "#core/connection/endpoints";
-import type { DatabaseName } from "#core/util/default-remotes";
+import type { CtlTargets } from "#commands/shared/colors";
+import type { DatabaseEndpoint } from "#core/connection/endpoints";
 import { DATABASE_NAMES, getDefaultRemote } from "#core/util/default-remotes";
 import type { Fix, Hint } from "#core/util/problem";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 
-type CtlTargets = Partial<DeploymentEndpoints> & Pick<DeploymentEndpoints, "zones">;
-
-/** A process runs one command, so this is a property of the process. It stays empty if the command reads files. */
-let targets: CtlTargets = { zones: [] };
-
-/**
- * Sets the databases that later commands name.
- *
- * @param deployment the state that was read from `endpoints`. Commands use its zone names, which can differ from the labels.
- */
-export function setCtlTargets(endpoints: CtlTargets, deployment?: DeploymentState): void {
-  const names = new Map(
-    [...(deployment?.zones.keys() ?? [])].map((name) => [deployment?.getConfigIndex(name), name]),
-  );
+/** Returns the databases from which `deployment` was read, under its zone names, which can differ from the labels. */
+export function getCtlTargets(endpoints: CtlTargets, deployment: DeploymentState): CtlTargets {
+  const names = new Map([...deployment.zones.keys()].map((name) => [deployment.getConfigIndex(name), name]));
   const zones = endpoints.zones.map((zone, i) => ({ ...zone, name: names.get(i) ?? zone.name }));
-  targets = { ...endpoints, zones };
-  prepareErrorHintsWith(addHintTarget);
+  return { ...endpoints, zones };
 }
 
 /** Adds the connection options to a ctl command, or `--db=REMOTE` with a placeholder. Other commands are unchanged. */
-export function addCtlTarget<T extends Fix>(fix: T): T {
+export function addCtlTarget<T extends Fix>(fix: T, targets: CtlTargets = { zones: [] }): T {
   const [program = "", ...args] = fix.argv;
   const database = DATABASE_NAMES.find((name) => CTL_PROGRAMS[name] === program);
   if (database === undefined) return fix;
-  const endpoint = findEndpoint(database, fix.zone);
+  const zone = targets.zones.find(({ name }) => name !== null && name === fix.zone);
+  const endpoint = database === "icNb" || database === "icSb" ? targets[database] : zone?.[database];
   // OVN's programs cannot connect through a command, and the command may contain secrets.
   if (!endpoint || endpoint.commands !== undefined)
     return {
@@ -50,13 +38,8 @@ export function addCtlTarget<T extends Fix>(fix: T): T {
 }
 
 /** Like `addCtlTarget`, for a hint. `zone` applies unless the hint has its own. */
-export function addHintTarget(hint: Hint, zone: string | null = null): Hint {
-  return typeof hint === "object" && "argv" in hint ? addCtlTarget({ zone, ...hint }) : hint;
-}
-
-function findEndpoint(database: DatabaseName, zone: string | null): DatabaseEndpoint | null | undefined {
-  if (database === "icNb" || database === "icSb") return targets[database];
-  return zone === null ? null : targets.zones.find(({ name }) => name === zone)?.[database];
+export function addHintTarget(hint: Hint, targets: CtlTargets | undefined, zone: string | null = null): Hint {
+  return typeof hint === "object" && "argv" in hint ? addCtlTarget({ zone, ...hint }, targets) : hint;
 }
 
 /** Returns the options with which OVN's programs find the TLS files of an endpoint, if it uses TLS. */

@@ -2,6 +2,7 @@ import type { Command } from "commander";
 import { Option } from "commander";
 import { applyTunnelMutes } from "#analysis/doctor/index";
 import { inheritTunnelResults, listObservedFaults } from "#analysis/trace/index";
+import type { CtlTargets } from "#commands/shared/colors";
 import { getReadLimits } from "#commands/shared/databases/connections";
 import type { EndpointOptions } from "#commands/shared/databases/endpoints";
 import { resolveDeploymentEndpoints } from "#commands/shared/databases/endpoints";
@@ -16,7 +17,7 @@ import { IncrementalLoader } from "#deployment/state/incremental-loader";
 import { setUpV8 } from "#platform/v8-tuning";
 import { readDumpFiles } from "../files/dump-files.ts";
 import { getMuteFilePath, readMutes } from "../files/mute-file.ts";
-import { setCtlTargets } from "./ctl-target.ts";
+import { getCtlTargets } from "./ctl-target.ts";
 import type { ScopeOptions } from "./scope-options.ts";
 import { toDomainSelector } from "./scope-options.ts";
 import { addZoneEndpointOptions } from "./zone-endpoint-options.ts";
@@ -29,6 +30,12 @@ export interface DeploymentOptions extends EndpointOptions, ScopeOptions {
   readonly liveness?: LivenessMode;
   /** Set by a command that reports a split IC database as a finding. The database is then unreadable. */
   readonly diagnosesSplit?: boolean;
+}
+
+export interface DeploymentWithTargets {
+  readonly deployment: DeploymentState;
+  /** Undefined if the deployment was read from files. */
+  readonly ctlTargets: CtlTargets | undefined;
 }
 
 /**
@@ -59,7 +66,6 @@ export async function openSource(
   setUpV8();
   showProgress("Reading the databases");
   const { from, liveness, diagnosesSplit, verbose = false } = options;
-  setCtlTargets({ zones: [] });
   if (from !== undefined) return { dumps: await readDumpFiles(from, verbose, loader), loader };
   const endpoints = resolveDeploymentEndpoints(options, process.env);
   return { endpoints, ...getReadLimits(options), liveness, diagnosesSplit };
@@ -73,21 +79,27 @@ export async function openSource(
  * @throws CommandError in the same cases as `openSource`
  * @throws ProblemError in the same cases as `readDeployment`
  */
-export async function readSelected(
+export async function readWithTargets(
   options: DeploymentOptions,
   need = getSelectedNeed(options) ?? needInterconnection(),
   before?: DeploymentDumps,
-): Promise<DeploymentState> {
+): Promise<DeploymentWithTargets> {
   const source = await openSource(options, new IncrementalLoader());
   const deployment = await readDeployment({ ...source, before }, need);
-  if ("endpoints" in source) setCtlTargets(source.endpoints, deployment);
+  const ctlTargets = "endpoints" in source ? getCtlTargets(source.endpoints, deployment) : undefined;
   showProgress("Analyzing the deployment");
-  if (listObservedFaults(deployment).length === 0) return deployment;
+  if (listObservedFaults(deployment).length === 0) return { deployment, ctlTargets };
   // The other tenants' tunnels and probes are evidence too.
   const judged = lacksTransits(deployment)
     ? inheritTunnelResults(deployment, await readSelected(options, needInterconnection(), deployment.dumps))
     : deployment;
-  return applyTunnelMutes(judged, readMutes(getMuteFilePath(options.config, process.env)));
+  const mutes = readMutes(getMuteFilePath(options.config, process.env));
+  return { deployment: applyTunnelMutes(judged, mutes), ctlTargets };
+}
+
+/** Like `readWithTargets`, for a command that prints no ctl commands. */
+export async function readSelected(...args: Parameters<typeof readWithTargets>): Promise<DeploymentState> {
+  return (await readWithTargets(...args)).deployment;
 }
 
 /**

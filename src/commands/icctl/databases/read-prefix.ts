@@ -15,17 +15,13 @@ import { resolveRouterSelector } from "#deployment/names/router-selector";
 import type { Need } from "#deployment/reader/index";
 import { EVERYTHING, readDeployment, readDumps } from "#deployment/reader/index";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import { setCtlTargets } from "./ctl-target.ts";
-import type { DeploymentOptions } from "./read-deployment.ts";
-import { openSource, readSelected } from "./read-deployment.ts";
+import { getCtlTargets } from "./ctl-target.ts";
+import type { DeploymentOptions, DeploymentWithTargets } from "./read-deployment.ts";
+import { openSource, readWithTargets } from "./read-deployment.ts";
 import { toDomainSelector } from "./scope-options.ts";
 
-export interface PrefixDeploymentState {
-  /**
-   * The state of all zones. The state includes the routes related to the requested prefix, but may omit other
-   * routes.
-   */
-  readonly deployment: DeploymentState;
+/** The state of all zones. It includes the routes related to the requested prefix, but may omit other routes. */
+export interface PrefixDeploymentState extends DeploymentWithTargets {
   /**
    * The prefixes of all routes, exactly as stored in the databases. Needed when `deployment` contains only some of
    * the routes.
@@ -43,7 +39,7 @@ export async function readDeploymentForPrefix(
   query: RouteQuery,
   options: DeploymentOptions,
 ): Promise<PrefixDeploymentState> {
-  if (toDomainSelector(options) !== null) return { deployment: await readSelected(options) };
+  if (toDomainSelector(options) !== null) return readWithTargets(options);
   const routers = [query.to, query.from].flatMap((end) => (end?.router ? `${end.zone}/${end.router}` : []));
   const source = await openSource(options);
   const before = await readDumps(source, { tables: PREFIX_TABLES });
@@ -52,9 +48,9 @@ export async function readDeploymentForPrefix(
   const domains = { routers, isInterconnection: !query.to?.router };
   const need = widenUntilAnswered({ domains, routePrefixes }, query);
   const deployment = await readDeployment({ ...source, before }, need);
-  if ("endpoints" in source) setCtlTargets(source.endpoints, deployment);
+  const ctlTargets = "endpoints" in source ? getCtlTargets(source.endpoints, deployment) : undefined;
   showProgress("Analyzing the deployment");
-  return { deployment, knownPrefixes: stored.destinations };
+  return { deployment, ctlTargets, knownPrefixes: stored.destinations };
 }
 
 function widenUntilAnswered(need: Need, query: RouteQuery): Need {

@@ -10,6 +10,7 @@ import type {
   UnattachedLearner,
 } from "#analysis/explain/index";
 import { listFailedRules, PARTICIPATION_RULES, prefersDynamicRoute } from "#analysis/explain/index";
+import type { CtlTargets } from "#commands/shared/colors";
 import { describeRouteTag, networkKey } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { formatCommandLine, toPrintable } from "#core/util/printable";
@@ -259,9 +260,13 @@ const DOCTOR_REASONS: ReadonlySet<string> = new Set([
   "transit-port-without-gateway",
 ]);
 
-function formatRouteFix(zone: string, { command, admits }: NonNullable<RuleResult["fix"]>): string {
+function formatRouteFix(
+  zone: string,
+  { command, admits }: NonNullable<RuleResult["fix"]>,
+  ctlTargets?: CtlTargets,
+): string {
   const effect = admits === undefined ? "" : `\n  This admits ${toPrintable(admits)}.`;
-  return `Next, in ${toPrintable(zone)}: ${formatCommandLine(addCtlTarget({ zone, argv: command }))}${effect}`;
+  return `Next, in ${toPrintable(zone)}: ${formatCommandLine(addCtlTarget({ zone, argv: command }, ctlTargets))}${effect}`;
 }
 
 function suggestAttach({ zone, router }: RouterSelector): string[] {
@@ -270,7 +275,11 @@ function suggestAttach({ zone, router }: RouterSelector): string[] {
 }
 
 /** Returns the "Next:" lines for a route explanation. */
-export function suggestRouteCommands(found: RouteExplanation, selection: SelectionOptions = {}): string[] {
+export function suggestRouteCommands(
+  found: RouteExplanation,
+  selection: SelectionOptions = {},
+  ctlTargets?: CtlTargets,
+): string[] {
   const suggest = (...words: string[]) => [`Next: ${formatFollowUp(words, selection)}`];
   const { paths, routers, staticPaths, verdict, prefix, aggregate, unattached } = found;
   if (aggregate?.relation === "unused") return suggest("route", "explain", aggregate.prefix);
@@ -287,7 +296,7 @@ export function suggestRouteCommands(found: RouteExplanation, selection: Selecti
   const steps = paths.flatMap((path) =>
     [path, ...path.learnResults].flatMap(({ zone, checks }) => {
       const stop = checks.find(({ state }) => state === "rejected");
-      if (stop?.fix !== undefined) return [formatRouteFix(zone, stop.fix)];
+      if (stop?.fix !== undefined) return [formatRouteFix(zone, stop.fix, ctlTargets)];
       if (stop === undefined) return [];
       // `status` does not report a router that is merely not attached.
       if (stop.reason === "no-transit-port")

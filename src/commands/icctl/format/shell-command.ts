@@ -1,5 +1,5 @@
 import type { PeerContact } from "#analysis/doctor/index";
-import type { TerminalPalette } from "#commands/shared/colors";
+import type { CtlTargets, TerminalPalette } from "#commands/shared/colors";
 import { PLAIN_PALETTE } from "#commands/shared/colors";
 import { formatCommandLine, shellQuote, toPrintable } from "#core/util/printable";
 import type { Fix } from "#core/util/problem";
@@ -11,7 +11,7 @@ import { addCtlTarget } from "../databases/ctl-target.ts";
  * command. A comment on the preceding line states when to run the command.
  */
 export function formatFixLines(fix: Fix, palette: TerminalPalette): string[] {
-  const command = formatCommandLine(addCtlTarget(fix)) + formatComment(fix, palette);
+  const command = formatCommandLine(addCtlTarget(fix, palette.ctlTargets)) + formatComment(fix, palette);
   return fix.condition === undefined
     ? [command]
     : [palette.dim(`# if ${toPrintable(fix.condition)}:`), command];
@@ -26,8 +26,8 @@ export function formatContactLines({ zone, message }: PeerContact, palette: Term
 }
 
 /** Formats a ctl command line with a continuation line for each `--`. */
-export function formatTransaction(fix: Omit<Fix, "condition">): string {
-  const { argv, placeholders } = addCtlTarget(fix);
+export function formatTransaction(fix: Omit<Fix, "condition">, ctlTargets?: CtlTargets): string {
+  const { argv, placeholders } = addCtlTarget(fix, ctlTargets);
   const commands: string[][] = [[]];
   for (const word of argv)
     if (word === "--") commands.push([]);

@@ -7,8 +7,8 @@ import { selectCompared, selectDomainsInBoth } from "#deployment/scope/select-do
 import { uniteSelectors } from "#deployment/state/deployment-scope";
 import type { DeploymentDumps, DeploymentState } from "#deployment/state/deployment-state";
 import { describeDeploymentMismatch } from "#operations/snapshot/restore-checks";
-import type { DeploymentOptions } from "../databases/read-deployment.ts";
-import { readSelected } from "../databases/read-deployment.ts";
+import type { DeploymentOptions, DeploymentWithTargets } from "../databases/read-deployment.ts";
+import { readSelected, readWithTargets } from "../databases/read-deployment.ts";
 import { toDomainSelector } from "../databases/scope-options.ts";
 
 export interface ComparisonOptions extends DeploymentOptions {
@@ -28,8 +28,7 @@ export function baselineOption(
 }
 
 /** The first state, its baseline, and a function that reads the state again. */
-interface DeploymentWithBaseline {
-  readonly deployment: DeploymentState;
+interface DeploymentWithBaseline extends DeploymentWithTargets {
   readonly baseline?: DeploymentState;
   readonly readAgain: (before: DeploymentDumps) => Promise<DeploymentState>;
 }
@@ -44,13 +43,13 @@ export async function readWithBaseline(options: ComparisonOptions): Promise<Depl
   const { baseline: file } = options;
   if (file === undefined) {
     const read = (before?: DeploymentDumps) => readSelected(options, undefined, before);
-    return { deployment: await read(), readAgain: read };
+    return { ...(await readWithTargets(options)), readAgain: read };
   }
   const saved = await readSelected({ ...options, from: [file] }, EVERYTHING);
   // Also read the domains that were interconnected only in the baseline.
   const need = needInterconnection(uniteSelectors(toDomainSelector(options) ?? {}, selectCompared(saved)));
   const read = (before?: DeploymentDumps) => readSelected(options, need, before);
-  const first = await read();
+  const { deployment: first, ctlTargets } = await readWithTargets(options, need);
   const defect = describeDefect(saved.withOptionalIc(), first.withOptionalIc());
   if (defect !== null)
     throw new CommandError(toPrintable(`cannot use ${file} as the baseline: ${defect}`), {
@@ -61,6 +60,7 @@ export async function readWithBaseline(options: ComparisonOptions): Promise<Depl
   const { before, now } = select(first);
   return {
     deployment: markIgnoredZones(now),
+    ctlTargets,
     baseline: before,
     readAgain: async (dumps) => markIgnoredZones(select(await read(dumps)).now),
   };

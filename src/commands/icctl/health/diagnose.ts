@@ -6,6 +6,7 @@ import { checkSelectedTenants, omitOtherTenants } from "#analysis/status/attribu
 import { getCommandClock } from "#commands/shared/command-clock";
 import { toTimeoutMs } from "#commands/shared/seconds";
 import { getResponseTimeout } from "#core/connection/timeouts";
+import type { DeploymentWithTargets } from "../databases/read-deployment.ts";
 import type { ComparisonOptions } from "./baseline.ts";
 import { readWithBaseline } from "./baseline.ts";
 
@@ -24,12 +25,16 @@ interface CheckSelection {
 export async function readAndDiagnose(
   given: ComparisonOptions,
   { checks, mutes, verbose = false }: CheckSelection,
-): Promise<MutedDiagnosis> {
+): Promise<MutedDiagnosis & DeploymentWithTargets> {
   const options = { ...given, diagnosesSplit: true };
   const hideMuted = (report: DoctorReport) => applyMutes(report, mutes, new Date());
-  const { deployment: first, baseline, readAgain } = await readWithBaseline(options);
+  const { deployment: first, ctlTargets, baseline, readAgain } = await readWithBaseline(options);
   if (options.from !== undefined)
-    return { deployment: first, ...hideMuted(checkSelectedTenants(first, checks, { verbose, baseline })) };
+    return {
+      deployment: first,
+      ctlTargets,
+      ...hideMuted(checkSelectedTenants(first, checks, { verbose, baseline })),
+    };
   const { deployment, report } = await confirmFindings(first, {
     checks,
     verbose,
@@ -39,5 +44,5 @@ export async function readAndDiagnose(
     readAgain,
     selectShown: (unfiltered) => hideMuted(unfiltered).diagnosis.findings,
   });
-  return { deployment, ...hideMuted(omitOtherTenants(deployment, report, baseline)) };
+  return { deployment, ctlTargets, ...hideMuted(omitOtherTenants(deployment, report, baseline)) };
 }

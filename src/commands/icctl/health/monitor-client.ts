@@ -5,13 +5,13 @@ import commonSchema from "ovn-ic-tools/json-schema/common.json" with { type: "js
 import doctorSchema from "ovn-ic-tools/json-schema/doctor.json" with { type: "json" };
 import monitorSchema from "ovn-ic-tools/json-schema/monitor.json" with { type: "json" };
 import statusSchema from "ovn-ic-tools/json-schema/status.json" with { type: "json" };
+import type { CtlTargets } from "#commands/shared/colors";
 import { resolveDeploymentEndpoints } from "#commands/shared/databases/endpoints";
 import { CommandError } from "#commands/shared/index";
 import { toTimeoutMs } from "#commands/shared/seconds";
 import { toPrintable } from "#core/util/printable";
 import { ProblemError } from "#core/util/problem";
 import { readTokenFile } from "#daemon/http-token";
-import { setCtlTargets } from "../databases/ctl-target.ts";
 import type { MonitorSourceOptions } from "./monitor-options.ts";
 import type { DoctorResults, StatusResults } from "./results.ts";
 
@@ -42,8 +42,6 @@ export async function askMonitor<Name extends keyof ResultsByCommand>(
 ): Promise<ResultsByCommand[Name]> {
   const url = buildUrl(command, options);
   const token = options.httpTokenFile === undefined ? null : readTokenFile(options.httpTokenFile);
-  // Only a name relates a configured zone to the monitor's results. The local IC databases may be other ones.
-  setCtlTargets({ zones: listConfiguredZones(options) });
   const signal = AbortSignal.timeout(toTimeoutMs(options.timeout));
   const monitorOptions = token === null ? "--from" : "--from and --http-token-file";
   let hints = [`to read the databases instead, omit ${monitorOptions}`];
@@ -63,12 +61,15 @@ export async function askMonitor<Name extends keyof ResultsByCommand>(
   }
 }
 
-/** The monitor's results do not depend on the local configuration, so an invalid one counts as empty. */
-function listConfiguredZones(options: MonitorSourceOptions) {
+/**
+ * Returns the configured zones, which only their names relate to the monitor's results. The local IC databases may
+ * be other ones. The results do not depend on the local configuration, so an invalid one counts as empty.
+ */
+export function getMonitorCtlTargets(options: MonitorSourceOptions): CtlTargets {
   try {
-    return resolveDeploymentEndpoints(options, process.env).zones;
+    return { zones: resolveDeploymentEndpoints(options, process.env).zones };
   } catch (error) {
-    if (error instanceof ProblemError) return [];
+    if (error instanceof ProblemError) return { zones: [] };
     throw error;
   }
 }

@@ -6,7 +6,7 @@ import { isJsonObject } from "ovsdb-client-ts/internal";
 import { expect } from "vitest";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { analyzeReachability } from "#analysis/reachability/index";
-import { setCtlTargets } from "#commands/icctl/databases/ctl-target";
+import { getCtlTargets } from "#commands/icctl/databases/ctl-target";
 import { formatFixLines } from "#commands/icctl/format/shell-command";
 import { PLAIN_PALETTE } from "#commands/shared/colors";
 import { findRedirectBinding } from "#core/model/gateways/chassis";
@@ -159,10 +159,11 @@ export class FixTestbed {
       diagnosed.getConfigIndex(zone ?? "") === 1 ? (["az2", "az1"] as const) : (["az1", "az2"] as const);
     // A command for a host uses the control sockets of that host.
     const place = azs.get(host === undefined ? other : own);
-    setCtlTargets(getEndpoints(this.#lab.sandbox), diagnosed);
-    const script = formatFixLines(isChange ? { ...fix, argv: [...argv, "--yes"] } : fix, PLAIN_PALETTE).join(
-      "\n",
-    );
+    const palette = {
+      ...PLAIN_PALETTE,
+      ctlTargets: getCtlTargets(getEndpoints(this.#lab.sandbox), diagnosed),
+    };
+    const script = formatFixLines(isChange ? { ...fix, argv: [...argv, "--yes"] } : fix, palette).join("\n");
     const earlier = this.#listCtlTransactions(other);
     const { stdout, stderr, status } = await runProgram(["sh", "-c", script], {
       ...process.env,

@@ -28,8 +28,8 @@ async function runApply(paths: readonly string[], options: ApplyOptions): Promis
   const { readManifests } = await import("./read-manifest.ts");
   const { manifests, ...sourceOptions } = await readManifests(paths);
   const { zone: zones, prune, adopt } = options;
-  return withChangeSession(options, async (session) => {
-    const { result, exitStatus } = await runOperation("apply", options, (run) =>
+  return withChangeSession(options, async (session, ctlTargets) => {
+    const { result, exitStatus } = await runOperation("apply", { ...options, ctlTargets }, (run) =>
       applyManifest(session, manifests, { ...run, ...sourceOptions, ...(zones && { zones }), prune, adopt }),
     );
     // If a manifest's file was deleted, its objects remain, and the plan does not delete them. They are still

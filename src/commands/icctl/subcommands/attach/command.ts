@@ -66,10 +66,10 @@ export function attachCommand(): Command {
 function runAttach(target: string, ts: string, options: AttachOptions): Promise<number> {
   return withChangeSession(
     options,
-    async (session) => {
+    async (session, ctlTargets) => {
       const transit = resolveTransitName(session.deployment(), ts);
       const spec = { ...parseRouterArgument(session, target), transit, ...toAttachSettings(options) };
-      const { result, exitStatus } = await runOperation("attach", options, (run) =>
+      const { result, exitStatus } = await runOperation("attach", { ...options, ctlTargets }, (run) =>
         attachRouter(session, spec, run),
       );
       if (exitStatus !== EXIT_STATUS.ok || options.dryRun === true || options.wait !== true)

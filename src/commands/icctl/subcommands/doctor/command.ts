@@ -106,7 +106,7 @@ async function doctor(options: Options): Promise<number> {
   if (options.json === true)
     printJson("doctor", { ...report, upgrade, ...(fixed && { change: fixed.change }) });
   else {
-    const palette = await selectPalette(process.stdout, process.env);
+    const palette = await selectPalette(process.stdout, process.env, diagnosed.ctlTargets);
     const maxRows = countRemainingRows(deployment.dumps);
     const remoteCheck = formatRemoteCheck(deployment, options, palette);
     if (upgrade !== undefined) print(formatUpgradePlan(upgrade, palette));
@@ -128,11 +128,12 @@ async function doctor(options: Options): Promise<number> {
 }
 
 async function printMonitorFindings(options: Options): Promise<number> {
-  const { askMonitor } = await import("#commands/icctl/health/monitor-client");
+  const { askMonitor, getMonitorCtlTargets } = await import("#commands/icctl/health/monitor-client");
   const { status, doctor: report, monitor } = await askMonitor("doctor", options);
   const format = { status, mutes: report.mutes ?? [], verbose: options.verbose, selection: options, monitor };
+  const palette = await selectPalette(process.stdout, process.env, getMonitorCtlTargets(options));
   if (options.json === true) printJson("doctor", { ...report, monitor });
-  else printVerdict(formatDiagnosis(report, format, await selectPalette(process.stdout, process.env)));
+  else printVerdict(formatDiagnosis(report, format, palette));
   return exitStatus(report, options.failOn);
 }
 

@@ -30,7 +30,7 @@ export interface FixResult {
  * @throws ProblemError if the change cannot be planned
  */
 export function runFixes(spec: RepairSpec, options: WriteOptions): Promise<FixResult> {
-  return withChangeSession(options, async (session) => {
+  return withChangeSession(options, async (session, ctlTargets) => {
     let change: object | undefined;
     let shown = "";
     const onFindings = (findings: readonly DoctorFinding[]) => {
@@ -49,15 +49,20 @@ export function runFixes(spec: RepairSpec, options: WriteOptions): Promise<FixRe
     const onResult = (result: object) => {
       change = JSON.parse(formatJsonOutput("doctor", result));
     };
-    const exitStatus = await runOperation("doctor", { ...options, omit: "unchanged", onResult }, (run) =>
-      applyFixes(session, spec, { ...run, onFindings }),
+    const exitStatus = await runOperation(
+      "doctor",
+      { ...options, ctlTargets, omit: "unchanged", onResult },
+      (run) => applyFixes(session, spec, { ...run, onFindings }),
     ).then(
       ({ result, exitStatus }) =>
         exitStatus || (result.skipped.length > 0 ? EXIT_STATUS.unknown : exitStatus),
       (error: unknown) => {
         // Report the findings even if the change failed, because part of the change may have been written.
         if (!(error instanceof ProblemError) || change === undefined) throw error;
-        writeEscaped(2, `ovn-icctl doctor: ${formatError(error, addHintTarget)}\n`);
+        writeEscaped(
+          2,
+          `ovn-icctl doctor: ${formatError(error, (hint) => addHintTarget(hint, ctlTargets))}\n`,
+        );
         return EXIT_STATUS.unknown;
       },
     );

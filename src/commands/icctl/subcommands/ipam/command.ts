@@ -3,6 +3,7 @@ import type { WriteOptions } from "#commands/icctl/change/options";
 import { addQueryOptions, addWriteOptions } from "#commands/icctl/change/options";
 import { runInSession, runOperation } from "#commands/icctl/change/run-change";
 import { withChangeSession } from "#commands/icctl/change/with-session";
+import type { CtlTargets } from "#commands/shared/colors";
 import { formatTextTable } from "#commands/shared/format/table";
 import { EXIT_STATUS, print, printJson, runSubcommand } from "#commands/shared/output";
 import { toPrintable } from "#core/util/printable";
@@ -51,10 +52,12 @@ export function ipamCommand(): Command {
 }
 
 async function runNext(ts: string, options: IpamOptions): Promise<number> {
-  const reserve = async (session: ChangeSession) => {
+  const reserve = async (session: ChangeSession, ctlTargets: CtlTargets) => {
     const transitSwitch = resolveTransitName(session.deployment(), ts);
-    const { result } = await runOperation("ipam next", { ...options, yes: true, omit: "all" }, (run) =>
-      reserveAddresses(session, { transitSwitch, owner: options.owner }, run),
+    const { result } = await runOperation(
+      "ipam next",
+      { ...options, ctlTargets, yes: true, omit: "all" },
+      (run) => reserveAddresses(session, { transitSwitch, owner: options.owner }, run),
     );
     return { ...result, transitSwitch };
   };

@@ -73,7 +73,7 @@ async function runRouteExplain(text: string, options: ExplainOptions): Promise<n
       hints: [`to select the routes from a zone or router, use --source ${zone}`],
     });
   const query = { text, from: options.source ?? null, to: options.to ?? null };
-  const { deployment, knownPrefixes } = await readDeploymentForPrefix(query, {
+  const { deployment, ctlTargets, knownPrefixes } = await readDeploymentForPrefix(query, {
     ...options,
     liveness: "passive",
   });
@@ -86,7 +86,7 @@ async function runRouteExplain(text: string, options: ExplainOptions): Promise<n
     throw new CommandError(`${toPrintable(text)} is not a valid prefix or IP address`);
   if (options.json === true) printJson("route explain", found);
   else {
-    const palette = await selectPalette(process.stdout, process.env);
+    const palette = await selectPalette(process.stdout, process.env, ctlTargets);
     printVerdict(
       formatRouteExplanation(
         found,

@@ -12,6 +12,7 @@ import type { MonitorSourceOptions } from "#commands/icctl/health/monitor-option
 import { formatRemoteCheck } from "#commands/icctl/health/remote-check";
 import type { StatusResults } from "#commands/icctl/health/results";
 import { buildStatusResults } from "#commands/icctl/health/results";
+import type { CtlTargets } from "#commands/shared/colors";
 import { selectPalette } from "#commands/shared/colors";
 import type { FailOnSeverity } from "#commands/shared/output";
 import { decideExitStatus } from "#commands/shared/output";
@@ -45,7 +46,11 @@ export async function collectStatus(options: StatusCommandOptions): Promise<Stat
   const diagnosed = await readAndDiagnose({ ...options, liveness }, selection);
   const { deployment, diagnosis: report } = diagnosed;
   const results = buildStatusResults(diagnosed, options.zone ?? []);
-  return { ...(await presentStatus(results, options, deployment)), dumps: deployment.dumps, report };
+  return {
+    ...(await presentStatus(results, options, diagnosed.ctlTargets, deployment)),
+    dumps: deployment.dumps,
+    report,
+  };
 }
 
 /**
@@ -56,12 +61,13 @@ export async function collectStatus(options: StatusCommandOptions): Promise<Stat
 export async function presentStatus(
   { status, findings, monitor }: StatusResults,
   options: StatusCommandOptions,
+  ctlTargets: CtlTargets | undefined,
   deployment?: DeploymentState,
 ): Promise<Omit<StatusOutput, "dumps" | "report">> {
   const { isIncomplete, muted, otherWarnings, otherZonesAtFault } = findings;
   const severities = [...findings.severities];
   if (!isIncomplete && summarizeStatus(status).state === "unknown") severities.push("warning");
-  const palette = await selectPalette(process.stdout, process.env);
+  const palette = await selectPalette(process.stdout, process.env, ctlTargets);
   return {
     shown: { ...status, ...(monitor && { monitor }) },
     exitStatus: decideExitStatus(severities, isIncomplete, options.failOn),

@@ -39,9 +39,9 @@ export function statusCommand(): Command {
 }
 
 async function printMonitorStatus(options: StatusCommandOptions): Promise<number> {
-  const { askMonitor } = await import("#commands/icctl/health/monitor-client");
+  const { askMonitor, getMonitorCtlTargets } = await import("#commands/icctl/health/monitor-client");
   const results = await askMonitor("status", options);
-  const { shown, text, exitStatus } = await presentStatus(results, options);
+  const { shown, text, exitStatus } = await presentStatus(results, options, getMonitorCtlTargets(options));
   if (options.json === true) printJson("status", shown);
   else printVerdict(text);
   for (const error of results.findings.readErrors)

@@ -301,7 +301,7 @@ function suggestCommands(
   // A zone need not take part in the selected routing domains.
   if (hasSelection(selection)) return [];
   if (ic.transitSwitches + ic.transitRouters === 0) {
-    const create = addCtlTarget({ zone: null, argv: ["ovn-ic-nbctl", "ts-add", "ts1"] });
+    const create = addCtlTarget({ zone: null, argv: ["ovn-ic-nbctl", "ts-add", "ts1"] }, palette.ctlTargets);
     return [palette.heading(`Next: ${formatCommandLine(create)}`)];
   }
   const unattached = zones.find(({ mode }) => mode === "unattached");
@@ -321,6 +321,6 @@ function formatCommand(fix: Fix, palette: TerminalPalette): string[] {
   const lines = comment === "" ? [] : palette.wrap(comment, "  # ".length).split("\n");
   return [
     ...lines.map((line) => palette.dim(`  # ${line.trim()}`)),
-    `  ${formatCommandLine(addCtlTarget(fix))}`,
+    `  ${formatCommandLine(addCtlTarget(fix, palette.ctlTargets))}`,
   ];
 }

@@ -6,7 +6,7 @@ import type { DeploymentOptions } from "#commands/icctl/databases/read-deploymen
 import {
   addDeploymentOptions,
   getSelectedNeed,
-  readSelected,
+  readWithTargets,
 } from "#commands/icctl/databases/read-deployment";
 import { reportUnreadableDatabases } from "#commands/icctl/databases/unreadable-zones";
 import { selectPalette } from "#commands/shared/colors";
@@ -70,12 +70,13 @@ async function runTrace(source: string, target: string, options: TraceCommandOpt
   if (options.ovnTrace === true && options.from !== undefined)
     throw new CommandError("--ovn-trace cannot be used with --from: snapshots contain no logical flows");
   const need = getSelectedNeed(options) ?? needEndpoints(source, target);
-  const deployment = (await readSelected(options, need)).withOptionalIc();
+  const read = await readWithTargets(options, need);
+  const deployment = read.deployment.withOptionalIc();
   const found = traceTraffic(deployment, { source, target, service });
   const compared = options.ovnTrace === true ? await runOvnTraceComparison(deployment, found, options) : null;
   if (options.json === true) printJson("trace", { ...found, ovnTrace: compared });
   else {
-    const palette = await selectPalette(process.stdout, process.env);
+    const palette = await selectPalette(process.stdout, process.env, read.ctlTargets);
     const annotate = createNameAnnotator(deployment, true);
     const areTunnelsTested = areAllTested(listObservedTunnels(deployment));
     printVerdict(

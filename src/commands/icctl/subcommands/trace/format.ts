@@ -304,7 +304,7 @@ function suggestCommands(
     if (first?.explanation !== undefined)
       return [
         palette.wrap(`Route: ${annotate(formatRouteVerdict(first.explanation))}`),
-        ...suggestRouteCommands(first.explanation),
+        ...suggestRouteCommands(first.explanation, {}, palette.ctlTargets),
       ];
     if (first?.fix === undefined) return [];
     const { zone, host, condition, isInspection } = first.fix;
@@ -313,7 +313,7 @@ function suggestCommands(
     else if (zone !== null) where = `, in ${zone}`;
     const caveat = condition === undefined ? "" : `\n  Only if ${toPrintable(condition)}.`;
     return [
-      `${isInspection ? "Inspect" : "Next"}${toPrintable(where)}: ${formatCommandLine(addCtlTarget(first.fix))}${caveat}`,
+      `${isInspection ? "Inspect" : "Next"}${toPrintable(where)}: ${formatCommandLine(addCtlTarget(first.fix, palette.ctlTargets))}${caveat}`,
     ];
   });
 }
