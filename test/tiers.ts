@@ -45,6 +45,7 @@ const FAST_TIER = [
   "test/integration/docs/scripted-sync.test.ts",
   "test/integration/operations",
   "test/integration/package/library.test.ts",
+  "test/integration/ping/ping-gateways.test.ts",
   "test/integration/sandbox/sandbox.test.ts",
 ];
 

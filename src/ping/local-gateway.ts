@@ -17,7 +17,7 @@ const STRING_MAP = { type: { key: "string", value: "string", min: 0, max: "unlim
 const UUID_SET = { type: { key: "uuid", min: 0, max: "unlimited" } } as const;
 
 /** The columns of ovs-vswitchd.conf.db(5) that a ping reads. */
-const VSWITCH_SCHEMA = {
+export const VSWITCH_SCHEMA = {
   name: "Open_vSwitch",
   version: "8.3.0",
   tables: {

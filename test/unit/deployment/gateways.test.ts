@@ -124,6 +124,11 @@ test.each([
 
 test.each<[string, string, Mutation[]]>([
   ["the standby has taken over", "drained", [assign("gw3", "gw1"), bind("gw3"), publish, unbindInAz2]],
+  [
+    "az2 still binds a port that IC-SB lacks",
+    "still-used",
+    [assign("gw3", "gw1"), bind("gw3"), (fixture) => fixture.drop("ic.sb", "Port_Binding")],
+  ],
   ["only a member that no longer exists ranks higher", "reverted", [assignMembers("gw9", "gw1", "gw3")]],
   ["the router is pinned", "still-active", [assign("gw1", "gw3"), pinRouter, claimPinnedPort]],
 ])("if %s, the drain state is %s", (_, state, mutations) => {

@@ -173,3 +173,11 @@ test("a misspelled command gets a suggestion", async () => {
   expect(status).toBe(1);
   expect(stderr).toBe("ovn-ic-nbctl: unknown command 'ts-ad'; use --help for help\nDid you mean 'ts-add'?\n");
 });
+
+test("trp-add applies every setting that follows the networks", async () => {
+  const { remote } = await startServer(icNb);
+  const port = ["p1", "00:00:00:00:00:01", "10.0.0.1/24", "chassis=gw1", "other_config:a=b"];
+  await nbctl(remote, "tr-add", "tr1", "--", "trp-add", "tr1", ...port);
+  const { stdout } = await nbctl(remote, "get", "Transit_Router_Port", "p1", "chassis", "other_config");
+  expect(stdout).toBe("gw1\n{a=b}\n");
+});

@@ -20,11 +20,20 @@ const ADD_SWITCH: DatabaseEdit<"icNb"> = {
   zone: null,
   fill: (txn) => void txn.insert("Transit_Switch", { name: "ts3" }),
 };
+const RENAME_SWITCH: DatabaseEdit<"icNb"> = {
+  database: "icNb",
+  zone: null,
+  fill: (txn) => {
+    for (const { _uuid } of [...txn.find("Transit_Switch", "name", "ts2")])
+      txn.update("Transit_Switch", _uuid, { name: "ts3" });
+  },
+};
 
 test.each<[string, ChangeRequest, string[] | null]>([
   ["no edit", { edits: [] }, null],
   ["an edit of a transit port", { edits: [PORT_EDIT] }, ["ts1"]],
   ["a new transit switch", { edits: [ADD_SWITCH] }, ["ts3"]],
+  ["a renamed transit switch", { edits: [RENAME_SWITCH] }, ["ts2", "ts3"]],
   [
     "an edit of a port and of a zone's options",
     { edits: [PORT_EDIT, setOption("NB_Global", "NB_Global")] },

@@ -44,6 +44,14 @@ test.each([
   expect((await explain(buildStaticZones(prefix, nexthop), "10.0.2.0/24")).verdict).toBe(verdict);
 });
 
+test.each([
+  ["10.0.9.0/24", 1],
+  ["10.0.8.0/23", 0],
+])("for 10.0.9.0/24, which no zone contains, a static route to %s gives %i paths", async (prefix, count) => {
+  const { staticPaths = [] } = await explain(buildStaticZones(prefix, "169.254.100.2"), "10.0.9.0/24");
+  expect(staticPaths).toHaveLength(count);
+});
+
 test("lists a policy that diverts traffic from a static route", async () => {
   const fixture = buildStaticZones("10.0.2.0/24", "169.254.100.2")
     .add("az1.nb", "Logical_Router_Policy", { _uuid: "p", priority: 9, match: "ip4", action: "drop" })

@@ -45,3 +45,9 @@ test("redacts the error of a command that a controller has recorded in a row", (
   expect(bundle.reports.get("log")).toBe(`${error}: <redacted>`);
   expect(hasRedactedValues(bundle.dumps.icSb)).toBe(true);
 });
+
+test("redacts the whole error of a command if its kind is not recognized", () => {
+  const reports = new Map([["log", "command:ic.sb: invalid password hunter2"]]);
+  const bundle = redactBundle({ dumps: buildDeploymentDumps(), reports });
+  expect(bundle.reports.get("log")).toBe("command:ic.sb: <redacted>");
+});
