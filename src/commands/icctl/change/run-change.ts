@@ -121,11 +121,8 @@ async function printResult(result: ChangeResult, options: RunChangeOptions): Pro
   }
   const isVerified = verification.result === "verified";
   if (isVerified && (json || omit === "all")) return;
-  const palette = await selectPalette(
-    isVerified ? process.stdout : process.stderr,
-    process.env,
-    options.ctlTargets,
-  );
+  const stream = isVerified ? process.stdout : process.stderr;
+  const palette = await selectPalette(stream, process.env, options.ctlTargets);
   (isVerified ? print : printError)(formatVerification(verification, result, palette, options.verbose));
 }
 

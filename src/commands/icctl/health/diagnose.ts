@@ -29,12 +29,10 @@ export async function readAndDiagnose(
   const options = { ...given, diagnosesSplit: true };
   const hideMuted = (report: DoctorReport) => applyMutes(report, mutes, new Date());
   const { deployment: first, ctlTargets, baseline, readAgain } = await readWithBaseline(options);
-  if (options.from !== undefined)
-    return {
-      deployment: first,
-      ctlTargets,
-      ...hideMuted(checkSelectedTenants(first, checks, { verbose, baseline })),
-    };
+  if (options.from !== undefined) {
+    const report = checkSelectedTenants(first, checks, { verbose, baseline });
+    return { deployment: first, ctlTargets, ...hideMuted(report) };
+  }
   const { deployment, report } = await confirmFindings(first, {
     checks,
     verbose,

@@ -62,7 +62,7 @@ export async function askMonitor<Name extends keyof ResultsByCommand>(
 }
 
 /**
- * Returns the configured zones, which only their names relate to the monitor's results. The local IC databases may
+ * Returns the configured zones. Only a name relates a zone to the monitor's results, and the local IC databases may
  * be other ones. The results do not depend on the local configuration, so an invalid one counts as empty.
  */
 export function getMonitorCtlTargets(options: MonitorSourceOptions): CtlTargets {

@@ -59,10 +59,8 @@ export function runFixes(spec: RepairSpec, options: WriteOptions): Promise<FixRe
       (error: unknown) => {
         // Report the findings even if the change failed, because part of the change may have been written.
         if (!(error instanceof ProblemError) || change === undefined) throw error;
-        writeEscaped(
-          2,
-          `ovn-icctl doctor: ${formatError(error, (hint) => addHintTarget(hint, ctlTargets))}\n`,
-        );
+        const text = formatError(error, (hint) => addHintTarget(hint, ctlTargets));
+        writeEscaped(2, `ovn-icctl doctor: ${text}\n`);
         return EXIT_STATUS.unknown;
       },
     );

@@ -80,11 +80,8 @@ export function formatRouteExplanation(
   if (near.length > 0) parts.push(formatTextTable(["RELATED PREFIX", "RELATION"], near, palette));
   if (listed.length < contributors.length)
     parts.push(`${formatCountedNoun(contributors.length - listed.length, "more contributor")} (use -v).\n`);
-  const next = formatNextSteps(
-    suggestRouteCommands(found, selection, palette.ctlTargets),
-    found.failedComponents,
-    palette,
-  );
+  const commands = suggestRouteCommands(found, selection, palette.ctlTargets);
+  const next = formatNextSteps(commands, found.failedComponents, palette);
   return [...parts, ...next].join("\n");
 }
 

@@ -46,11 +46,8 @@ export async function collectStatus(options: StatusCommandOptions): Promise<Stat
   const diagnosed = await readAndDiagnose({ ...options, liveness }, selection);
   const { deployment, diagnosis: report } = diagnosed;
   const results = buildStatusResults(diagnosed, options.zone ?? []);
-  return {
-    ...(await presentStatus(results, options, diagnosed.ctlTargets, deployment)),
-    dumps: deployment.dumps,
-    report,
-  };
+  const output = await presentStatus(results, options, diagnosed.ctlTargets, deployment);
+  return { ...output, dumps: deployment.dumps, report };
 }
 
 /**
