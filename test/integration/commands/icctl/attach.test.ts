@@ -7,7 +7,7 @@ import type { Sandbox } from "#sandbox/index";
 import { joinCtlCommands } from "#test/harness/command-line";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { createTempDirectory, runOvnIc } from "#test/harness/programs/ic-daemon";
-import { writeNewestSchemas } from "#test/harness/schemas/newest";
+import { ensureOvnRoot } from "#test/harness/programs/ovn-releases";
 import {
   addRouter,
   createTestController,
@@ -325,7 +325,7 @@ test("attach rejects settings that are invalid for the router before writing", a
 });
 
 test("switches attached to a transit router get ports and routes in every zone", async () => {
-  const { sandbox, settled } = await startTwoZones({}, { schemas: writeNewestSchemas() });
+  const { sandbox, settled } = await startTwoZones({}, { ovnRoot: ensureOvnRoot("sid") });
   await writeDatabase(SCHEMAS.icNb, sandbox.icNb, (txn) => {
     txn.insert("Transit_Router", { name: "tr1" });
   });
@@ -370,7 +370,7 @@ test("attach reports routes that other zones do not learn, with the reason", asy
 });
 
 test("routers attached to a transit router get peer ports that controllers preserve", async () => {
-  const { sandbox, settled } = await startTwoZones({}, { schemas: writeNewestSchemas() });
+  const { sandbox, settled } = await startTwoZones({}, { ovnRoot: ensureOvnRoot("sid") });
   await writeDatabase(SCHEMAS.icNb, sandbox.icNb, (txn) => {
     txn.insert("Transit_Router", { name: "tr1" });
   });
