@@ -1,4 +1,4 @@
-// Creates each situation in the example tables of docs/monitoring.md, and compares `status` with the row.
+// Creates each of the "Typical situations" in ovn-icctl-status(8), and compares `status` with the entry.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
@@ -34,10 +34,10 @@ const FAILED_TENANT: Situation = {
   change: "in_az2 ovn-nbctl lrp-set-enabled lrp-vpc-t2-ts-t2 disabled",
 };
 
-/** The situations, keyed by the first cell of their rows. */
+/** The situations, keyed by their descriptions in the manual page. */
 const SITUATIONS: Readonly<Record<string, Situation>> = {
   "The controller of az2 is stopped; traffic still flows": { outage: stopDaemon("az2", "ovn-ic") },
-  "`ovn-northd` of az2 is stopped, so all paths are unknown": { outage: stopDaemon("az2", "ovn-northd") },
+  "ovn-northd of az2 is stopped, so all paths are unknown": { outage: stopDaemon("az2", "ovn-northd") },
   "The transit port of az2 is disabled": { change: "in_az2 ovn-nbctl lrp-set-enabled lrp-lr2-ts1 disabled" },
   "No gateway has claimed the transit port of az2": { change: "in_az2 ovn-sbctl lsp-unbind cr-lrp-lr2-ts1" },
   "A policy in az2 reroutes some traffic for az1 to a missing local host; the VMs have port security": {
@@ -47,12 +47,12 @@ const SITUATIONS: Readonly<Record<string, Situation>> = {
   "A filter in az2 rejects all routes": {
     change: "in_az2 ovn-nbctl set Logical_Router lr2 options:ic-route-deny-learn=10.0.0.0/8",
   },
-  "`ic-route-adv` is off in az2": { change: "in_az2 ovn-nbctl remove NB_Global . options ic-route-adv" },
-  "`ic-route-learn` is off in az2, so az2 is cut off": {
+  "ic-route-adv is off in az2": { change: "in_az2 ovn-nbctl remove NB_Global . options ic-route-adv" },
+  "ic-route-learn is off in az2, so az2 is cut off": {
     change: "in_az2 ovn-nbctl remove NB_Global . options ic-route-learn",
   },
   "An ACL in az2 drops all traffic between the zones": { change: DROP_ALL },
-  "The same, with a `--baseline` from before the ACL": {
+  "The same, with a --baseline from before the ACL": {
     change: `ovn-icctl snapshot save before.snap; ${DROP_ALL}`,
     options: "--baseline before.snap",
   },
@@ -72,13 +72,13 @@ const SITUATIONS: Readonly<Record<string, Situation>> = {
     outage: stopDaemon("az1", "ovn-ic"),
   },
   "One of several tenants has a disabled transit port; that tenant has failed": FAILED_TENANT,
-  "The same, but `--switch` selects another tenant": { ...FAILED_TENANT, options: "--switch ts-t1" },
+  "The same, but --switch selects another tenant": { ...FAILED_TENANT, options: "--switch ts-t1" },
 };
 
-const GUIDE = readFileSync(join(ROOT, "docs/monitoring.md"), "utf8");
+const MANUAL = readFileSync(join(ROOT, "src/commands/icctl/subcommands/status/manual.mdoc"), "utf8");
 const ROWS = Array.from(
-  GUIDE.matchAll(/^\| (.+) \| (.+) \| (.+) \| (\d) \| (\d) \|$/gm),
-  ([, title = "", az1, az2, exit, strict]) =>
+  MANUAL.matchAll(/^\.It (\w+), (\w+), (\d), (\d)\n(.+)\.$/gm),
+  ([, az1, az2, exit, strict, title = ""]) =>
     [title, { az1, az2, exit: Number(exit), strict: Number(strict) }] as const,
 );
 
@@ -86,7 +86,7 @@ function findState(output: string, zone: string): string | undefined {
   return new RegExp(`^${zone} {2,}(\\w+)`, "m").exec(output)?.[1]?.toLowerCase();
 }
 
-test("each row of the tables has a situation", () => {
+test("each entry of the manual page has a situation", () => {
   expect(ROWS.map(([title]) => title)).toEqual(Object.keys(SITUATIONS));
 });
 

@@ -23,7 +23,7 @@ export interface DoctorFinding extends Problem {
   readonly code: CheckCode;
   readonly name: string;
   readonly group: CheckGroup;
-  /** Decides which evidence an error needs. See "Severity" in docs/monitoring.md. */
+  /** Decides which evidence an error needs. See SEVERITY in ovn-icctl-doctor(8). */
   readonly subject: FindingSubject;
   readonly severity: Severity;
   /** The zones, sorted, if the fault is in one of them or between them. It counts against each, and `zone` is null. */

@@ -41,7 +41,7 @@ interface LossFacts {
   readonly isRemainderUnknown: boolean;
 }
 
-/** The first row that applies gives the grade. The table in `docs/troubleshooting.md` has the same rows. */
+/** The first row that applies gives the grade. The list in ovn-icctl-status(8) has the same rows. */
 export const LOSS_RULES: readonly (readonly [applies: (facts: LossFacts) => boolean, grade: LossGrade])[] = [
   [(facts) => facts.isEndRetired, "retired"],
   [(facts) => facts.isConnectionRemoved, "removed"],

@@ -584,9 +584,13 @@ test("a VIP whose backend moves behind a router outside OVN is not removed", () 
   expect(findLosses(build("172.16.1.5:80"), build("10.0.2.10:80")).losses).toMatchObject({ removed: 0 });
 });
 
-test("the guide's table of grades has the rows of the decision table", () => {
-  const guide = readFileSync(new URL("../../../../docs/troubleshooting.md", import.meta.url), "utf8");
-  const grades = guide.match(new RegExp(`(?<=^\\| )(${LOSS_GRADES.join("|")})(?= \\|)`, "gm"));
+test("the manual page's list of grades has the rows of the decision table", () => {
+  const manual = readFileSync(
+    new URL("../../../../src/commands/icctl/subcommands/status/manual.mdoc", import.meta.url),
+    "utf8",
+  );
+  const list = /^\.Ss Grades of a loss$.*?^\.El$/ms.exec(manual)?.[0];
+  const grades = list?.match(new RegExp(`(?<=^\\.It Cm )(${LOSS_GRADES.join("|")})$`, "gm"));
   expect(grades).toEqual(LOSS_RULES.map(([, grade]) => grade));
 });
 
