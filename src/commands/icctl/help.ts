@@ -3,7 +3,7 @@ import { Help } from "commander";
 import { createEndpointOptions } from "../shared/connection-options.ts";
 import { EXIT_STATUS_HELP } from "../shared/output.ts";
 import { EXAMPLES } from "./examples.ts";
-import { SUBCOMMAND_GROUPS } from "./subcommands.ts";
+import { findCommandsByName, SUBCOMMAND_GROUPS } from "./subcommands.ts";
 
 /** Formats two columns, wrapped to 80 characters. */
 function formatColumns(rows: readonly (readonly [term: string, text: string])[], width: number): string {
@@ -52,4 +52,27 @@ export function addHelpFooter(command: Command, path: string): void {
   const connection = connects ? "Connection and TLS options: ovn-icctl help connection\n" : "";
   const [name] = path.split(" ");
   command.addHelpText("after", `\nExamples:\n${examples}\n${connection}Manual: man ovn-icctl-${name}`);
+}
+
+/** Returns the hints for a usage error of `command`. `code` is Commander's error code. */
+export async function listUsageHints(command: Command, code: string): Promise<string[]> {
+  const hints: string[] = [];
+  if (code === "commander.unknownCommand") {
+    const found = await findCommandsByName(command.args[0] ?? "");
+    if (found.length > 0)
+      hints.push(`did you mean ${found.map((path) => `\`ovn-icctl ${path}\``).join(" or ")}?`);
+  }
+  if (code === "commander.excessArguments") {
+    const help = command.createHelp();
+    const options = help.visibleOptions(command).filter(({ required, optional }) => required || optional);
+    hints.push(`usage: ${help.commandUsage(command)}`);
+    if (options.length > 0)
+      hints.push(`options that take a value: ${options.map(({ long }) => long).join(", ")}`);
+  }
+  return [...hints, `run \`${formatCommandName(command)} --help\` for usage`];
+}
+
+/** Returns a command's name with the names of its parents, such as `ovn-icctl az drain`. */
+function formatCommandName(command: Command): string {
+  return command.parent === null ? command.name() : `${formatCommandName(command.parent)} ${command.name()}`;
 }

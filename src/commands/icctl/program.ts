@@ -6,10 +6,20 @@ import { setSuggestedConfig, setSuggestedSources } from "#core/util/suggested-co
 import { setCommandClock } from "../shared/command-clock.ts";
 import { installJsonErrorHandlers, recordFailure, requestsJson } from "../shared/json-errors.ts";
 import { print } from "../shared/output.ts";
-import { addHelpFooter, formatMainHelp } from "./help.ts";
+import { addHelpFooter, formatMainHelp, listUsageHints } from "./help.ts";
 import { requireOptionValues } from "./option-values.ts";
 import type { Subcommand } from "./subcommands.ts";
 import { loadCommand, SUBCOMMANDS } from "./subcommands.ts";
+
+/** An error of the parser, with the command that rejected its arguments. */
+class UsageError extends CommanderError {
+  readonly command: Command;
+
+  constructor(command: Command, { exitCode, code, message }: CommanderError) {
+    super(exitCode, code, message);
+    this.command = command;
+  }
+}
 
 /** Parses the arguments of the process, and runs the subcommand. Its waits use `clock`, or else real time. */
 export async function runCommandLine(
@@ -32,6 +42,7 @@ export async function runCommandLine(
     if (error instanceof CommanderError) {
       // Commander has printed the help or the usage error.
       process.exitCode = error.exitCode;
+      if (error instanceof UsageError) await reportUsageHints(error);
       return;
     }
     recordFailure("failed", error);
@@ -71,18 +82,20 @@ function configureSubcommand(command: Command, path: string): Command {
 }
 
 function configureErrors(command: Command, name: string): void {
-  const hints = [`run \`${name} --help\` for usage`];
   command
-    .exitOverride()
+    .exitOverride((error) => {
+      throw error.code.startsWith("commander.help") ? error : new UsageError(command, error);
+    })
     .configureOutput({
       writeOut: print,
-      outputError: (text, write) => {
-        recordFailure(
-          "usage",
-          new ProblemError(text.replace(/^error: /, "").trim(), { code: "invalid-argument", hints }),
-        );
-        write(text.replace(/^error: /, `${name}: `));
-      },
-    })
-    .showHelpAfterError(formatHintLines(hints).join("\n"));
+      outputError: (text, write) => write(text.replace(/^error: /, `${name}: `)),
+    });
+}
+
+/** Prints the hints below Commander's message. Commander cannot print them, because they load asynchronously. */
+async function reportUsageHints({ command, code, message }: UsageError): Promise<void> {
+  const hints = await listUsageHints(command, code);
+  const text = message.replace(/^error: /, "").trim();
+  recordFailure("usage", new ProblemError(text, { code: "invalid-argument", hints }));
+  command.configureOutput().writeErr?.(`${formatHintLines(hints).join("\n")}\n`);
 }

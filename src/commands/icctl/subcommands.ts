@@ -145,3 +145,20 @@ export async function loadCommanderSubcommands(): Promise<Command[]> {
   const all = await Promise.all(Object.values(SUBCOMMANDS).map(loadCommand));
   return all.flatMap((command) => command ?? []);
 }
+
+/**
+ * Returns the full names of the public commands whose last word is `name`. This function loads every subcommand,
+ * so call it only after an error.
+ *
+ * @example await findCommandsByName("drain"); // ["az drain", "gateway drain"]
+ */
+export async function findCommandsByName(name: string): Promise<string[]> {
+  const found = Object.hasOwn(SUBCOMMANDS, name) ? [name] : [];
+  for (const [parent, { load, loadProgram }] of Object.entries(SUBCOMMANDS)) {
+    const children =
+      (await load?.())?.commands.map((child) => child.name()) ??
+      (await loadProgram?.())?.groups.flatMap(({ commands }) => commands.map((child) => child.name));
+    if (children?.includes(name)) found.push(`${parent} ${name}`);
+  }
+  return found;
+}

@@ -3,7 +3,7 @@
 import { findRoutersByName, formatReservationKey } from "#core/model/index";
 import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import { ConflictError, PreconditionError } from "#core/model/tables/database-edit";
-import { buildCreationHint } from "#core/util/known-names";
+import { buildCreationHint, findIntendedName } from "#core/util/known-names";
 import { listLocalNames } from "#core/util/local-names";
 import { resolveRouterName } from "#deployment/names/neutron-names";
 import { requireAddressPool } from "../ipam/reservations.ts";
@@ -28,7 +28,7 @@ export interface AttachmentContext {
  *
  * @param selectZone called if `inferZone` searches several zones and finds the router in none of them, as for
  * a deleted router. Without this function, that case is an error.
- * @throws ProblemError if the zone is unknown, ambiguous or unreadable
+ * @throws ProblemError if the zone is unknown, ambiguous or unreadable, or if a switch is given for a router
  */
 export async function resolveAttachmentContext(
   session: ChangeSession,
@@ -46,6 +46,7 @@ export async function resolveAttachmentContext(
     names: [link.router],
     isInterconnection: isTransitRouter,
   });
+  rejectSwitchAsRouter(session, link);
   const { router, zone = inferZone(session, router, selectZone) } = link;
   const nb = session.openZone("nb", zone);
   const sb = session.deployment().loadedZones.has(zone) ? session.openZone("sb", zone) : null;
@@ -84,9 +85,43 @@ function hasSwitch(nb: OpenDatabase<"nb">, name: string): boolean {
   return nb.table("Logical_Switch").index(["name"]).count(name) > 0;
 }
 
+function hasRouter(nb: OpenDatabase<"nb">, name: string): boolean {
+  return findRoutersByName(nb.table("Logical_Router"), name).length > 0;
+}
+
 /** Checks whether a zone has a logical router or a logical switch with this name. */
 export function hasRouterOrSwitch(nb: OpenDatabase<"nb">, name: string): boolean {
-  return hasSwitch(nb, name) || findRoutersByName(nb.table("Logical_Router"), name).length > 0;
+  return hasSwitch(nb, name) || hasRouter(nb, name);
+}
+
+/** Returns a hint with the row name that is closest to a misspelled name, if there is one. */
+export function suggestClosestName(name: string, rows: Iterable<{ readonly name: string }>): string[] {
+  const closest = findIntendedName(
+    name,
+    Array.from(rows, (row) => row.name),
+  );
+  return closest === undefined ? [] : [`did you mean "${closest}"?`];
+}
+
+function listConfiguredZones(session: ChangeSession): string[] {
+  return [...session.deployment().zones.keys()].filter((zone) => session.getZoneEndpoints(zone)?.nb != null);
+}
+
+/** @throws PreconditionError if `link.router` names only switches, unless `link.transit` is a transit router */
+function rejectSwitchAsRouter(session: ChangeSession, { zone, router: name, transit }: RouterLink): void {
+  if (session.icNb.table("Transit_Router").index(["name"]).count(transit) > 0) return;
+  const zones = zone === undefined ? listConfiguredZones(session) : [zone];
+  const databases = zones.map((candidate) => session.openZone("nb", candidate));
+  if (databases.some((nb) => hasRouter(nb, name)) || !databases.some((nb) => hasSwitch(nb, name))) return;
+  const isTransit = session.icNb.table("Transit_Switch").index(["name"]).count(name) > 0;
+  throw new PreconditionError(`${name} is a ${isTransit ? "transit switch" : "switch"}, not a router`, {
+    code: "unknown-router",
+    hints: [
+      isTransit
+        ? "name the router first, then the transit switch"
+        : `a switch can be attached only to a transit router, and no transit router is named ${transit}`,
+    ],
+  });
 }
 
 /**
@@ -96,9 +131,7 @@ export function hasRouterOrSwitch(nb: OpenDatabase<"nb">, name: string): boolean
  * @throws PreconditionError if no zone or several zones match, or if a zone that could match is unreadable
  */
 function inferZone(session: ChangeSession, router: string, selectZone?: () => string): string {
-  const zones = [...session.deployment().zones.keys()].filter(
-    (zone) => session.getZoneEndpoints(zone)?.nb != null,
-  );
+  const zones = listConfiguredZones(session);
   if (zones.length === 1 && zones[0] !== undefined) return zones[0];
   if (zones.length === 0)
     throw new PreconditionError("no zone is configured", {
@@ -108,15 +141,22 @@ function inferZone(session: ChangeSession, router: string, selectZone?: () => st
   const [found, ...others] = zones.filter((zone) => hasRouterOrSwitch(session.openZone("nb", zone), router));
   if (found !== undefined && others.length === 0) return found;
   if (found === undefined && selectZone !== undefined) return selectZone();
-  if (found === undefined)
+  if (found === undefined) {
+    const routers = zones.flatMap((zone) => [...session.openZone("nb", zone).table("Logical_Router")]);
     throw new PreconditionError(`unknown router "${router}"`, {
       code: "unknown-router",
-      hints: [`searched zones ${zones.join(", ")}`],
+      hints: [...suggestClosestName(router, routers), `searched zones ${zones.join(", ")}`],
     });
-  throw new PreconditionError(`router ${router} exists in several zones: ${[found, ...others].join(", ")}`, {
-    code: "invalid-argument",
-    hints: ["use ZONE/ROUTER"],
-  });
+  }
+  const matches = [found, ...others];
+  const isRouter = matches.every((zone) => hasRouter(session.openZone("nb", zone), router));
+  throw new PreconditionError(
+    `${isRouter ? "router" : "the name"} ${router} exists in several zones: ${matches.join(", ")}`,
+    {
+      code: "invalid-argument",
+      hints: [`use ZONE/${isRouter ? "ROUTER" : "NAME"}`],
+    },
+  );
 }
 
 /** Returns the name under which a router reserves addresses. */

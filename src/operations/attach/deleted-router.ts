@@ -3,13 +3,12 @@
 import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import { PreconditionError } from "#core/model/tables/database-edit";
 import { ROUTER_PORT_OPTION, TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
-import { findIntendedName } from "#core/util/known-names";
 import type { Problem } from "#core/util/problem";
 import { suggestArgv } from "#core/util/suggested-commands";
 import { requireAddressPool } from "../ipam/reservations.ts";
 import type { ChangeRequest, ChangeSession } from "../pipeline/index.ts";
 import type { AttachmentContext } from "./attachment-context.ts";
-import { buildReservationEdit, getReservationOwner } from "./attachment-context.ts";
+import { buildReservationEdit, getReservationOwner, suggestClosestName } from "./attachment-context.ts";
 import { getDefaultPortNames } from "./port-names.ts";
 import type { RouterLink } from "./router-spec.ts";
 import { removeTransitRouterPort } from "./transit-router.ts";
@@ -44,15 +43,6 @@ export function planLeftoverRemoval(context: AttachmentContext, link: RouterLink
     })),
   ];
   return { edits, warnings };
-}
-
-/** Returns a hint with the row name that is closest to a misspelled name, if there is one. */
-export function suggestClosestName(name: string, rows: Iterable<{ readonly name: string }>): string[] {
-  const closest = findIntendedName(
-    name,
-    Array.from(rows, (row) => row.name),
-  );
-  return closest === undefined ? [] : [`did you mean "${closest}"?`];
 }
 
 /** Formats the hint for a port that may have belonged to the router or switch named `deleted`. */

@@ -8,6 +8,7 @@ import type { Hint } from "#core/util/problem";
 import { isLoaded, isPeer } from "#deployment/state/deployment-state";
 import type { OpenDatabase } from "../pipeline/index.ts";
 import type { AttachmentContext } from "./attachment-context.ts";
+import { suggestClosestName } from "./attachment-context.ts";
 import { getDefaultTransitRouterPortName } from "./port-names.ts";
 import type { RouterLink } from "./router-spec.ts";
 
@@ -29,12 +30,14 @@ export function isLogicalRouter({ zone, router: name, nb }: AttachmentContext): 
     nb.table("Logical_Switch").index(["name"]).count(name) > 0,
   ];
   if (isRouter !== isSwitch) return isRouter;
-  throw new PreconditionError(
-    isRouter
-      ? `${name} is both a router and a switch in zone ${zone}; rename one of them`
-      : `zone ${zone} has no router or switch named ${name}`,
-    { code: isRouter ? "failed-precondition" : "unknown-router" },
-  );
+  if (isRouter)
+    throw new PreconditionError(`${name} is both a router and a switch in zone ${zone}; rename one of them`, {
+      code: "failed-precondition",
+    });
+  throw new PreconditionError(`zone ${zone} has no router or switch named ${name}`, {
+    code: "unknown-router",
+    hints: suggestClosestName(name, [...nb.table("Logical_Router"), ...nb.table("Logical_Switch")]),
+  });
 }
 
 export function listTransitRouterPorts({ icNb }: AttachmentContext, tr: string): TransitRouterPort[] {

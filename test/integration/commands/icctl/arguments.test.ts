@@ -43,6 +43,33 @@ test.each([
   });
 });
 
+test.each([
+  ["ts-add ts1", "`ovn-icctl nbctl ts-add`"],
+  ["show", "`ovn-icctl snapshot show` or `ovn-icctl nbctl show` or `ovn-icctl sbctl show`"],
+  ["drain az1", "`ovn-icctl az drain` or `ovn-icctl gateway drain`"],
+  ["az status", "`ovn-icctl status` or `ovn-icctl rbac status`"],
+])("the unknown command %j points to %s", async (line, commands) => {
+  expect(await runIcctl(line.split(" "))).toEqual({
+    status: 1,
+    stdout: "",
+    stderr: expect.stringContaining(`\nhint: did you mean ${commands}?\n`),
+  });
+});
+
+test.each([
+  ["status az1", "status [options]", "--zone"],
+  ["doctor IC0412", "doctor [options]", "--explain"],
+  ["gateway drain gw1 az1", "gateway drain [options] <", "--timeout"],
+])("%j reports the usage line and the options that take a value", async (line, usage, option) => {
+  const { status, stdout, stderr } = await runIcctl([...line.split(" "), "--json"]);
+  const { hints } = JSON.parse(stdout).error;
+  expect(status).toBe(1);
+  expect(hints[0]).toContain(`ovn-icctl ${usage}`);
+  expect(hints[1]).toContain(option);
+  expect(hints[1]).not.toContain("--json");
+  for (const hint of hints) expect(stderr).toContain(`hint: ${hint}\n`);
+});
+
 test("an empty variable for a remote is named in the error", async () => {
   const env = { ...process.env, OVN_IC_CONFIG: "/dev/null", OVN_IC_NB_DB: "" };
   for (const command of [[...OVN_ICCTL_COMMAND, "status"], programCommand("ovn-ic")])

@@ -188,7 +188,7 @@ test("an invalid request prints a one-line error and writes nothing", async () =
       /^ovn-icctl attach: unknown transit switch "ts1"\nhint: check the name\. To create ts1 instead, run: ovn-ic-nbctl --db=\S+ ts-add ts1\n$/,
     );
   expect(await output("attach", "lr9", "ts1")).toBe(
-    'ovn-icctl attach: unknown router "lr9"\nhint: searched zones az1, az2\n',
+    'ovn-icctl attach: unknown router "lr9"\nhint: did you mean "lr1"?\nhint: searched zones az1, az2\n',
   );
   await sandbox.run("ovn-nbctl", ["lr-add", "lr1"], "az2");
   expect(await output("attach", "lr1", "ts1")).toBe(

@@ -1,6 +1,8 @@
 import { expect, test } from "vitest";
+import { formatCommandHint } from "#commands/shared/hints";
 import { formatReservationKey } from "#core/model/index";
 import type { DatabaseEdit } from "#core/model/tables/database-edit";
+import { getErrorHints } from "#core/util/problem";
 import { attachRouter } from "#operations/attach/attach-router";
 import { detachRouter } from "#operations/attach/detach-router";
 import type { AttachRouterSpec, RouterLink } from "#operations/attach/router-spec";
@@ -419,4 +421,28 @@ test("attach fails if no zone is configured", async () => {
   const deployment = await createDeployment();
   deployment.configuredZones = [];
   await expect(attach(deployment)).rejects.toThrow("no zone is configured");
+});
+
+test.each<[Partial<RouterLink>, string]>([
+  [{ router: "redd" }, "red"],
+  [{ zone: "az1", router: "rde" }, "red"],
+  [{ zone: "za1" }, "az1"],
+])("attaching the mistyped %j suggests %s first", async (link, name) => {
+  const error = await attach(await createDeployment(), link).catch((thrown: unknown) => thrown);
+  expect(getErrorHints(error).map(formatCommandHint)[0]).toContain(`did you mean "${name}"?`);
+});
+
+test.each<[Partial<RouterLink>, string]>([
+  [{ router: "ts1", transit: "az1/lr1" }, "ts1 is a transit switch"],
+  [{ zone: "az1", router: "ts1", transit: "lr1" }, "ts1 is a transit switch"],
+  [{ zone: "az1", router: "web" }, "web is a switch"],
+])("attach and detach reject the switch in %j: %s", async (link, message) => {
+  const deployment = await createDeployment((fixture) =>
+    fixture.add("az1.nb", "Logical_Switch", { name: "web" }),
+  );
+  for (const change of [attach, detach])
+    await expect(change(deployment, link)).rejects.toMatchObject({
+      code: "unknown-router",
+      message: expect.stringContaining(message),
+    });
 });

@@ -182,12 +182,20 @@ test.each<[string, Partial<AttachRouterSpec>, ...Mutation[]]>([
   ["the network of 10.9.0.1/32 has no free address", { addresses: ["10.9.0.1/32"] }],
   ["router port lr1-ls1 already exists", { routerPort: "lr1-ls1" }],
   ["zone az2 has no router or switch named red", { zone: "az2" }],
+  ["the name ts1 exists in several zones", { zone: undefined, router: "ts1" }],
   ["web is both a router and a switch in zone az1", WEB, addRouter("az1", "web")],
   ["expected exactly one router named red", {}, addRouter("az1", "red", { _uuid: "duplicate" })],
   ["port trp-tr1-az1-red on tr1 belongs to zone az2", {}, addTransitPort("trp-tr1-az1-red", "gw2")],
   ["port far on tr1 belongs to zone az2", { ...WEB, routerPort: "far" }, addTransitPort("far", "gw2")],
 ])("attach fails: %s (%j)", async (message, spec, ...mutations) => {
   await expect(attach(await createDeployment(...mutations), spec)).rejects.toThrow(message);
+});
+
+test("attaching a mistyped switch suggests the similar name", async () => {
+  await expect(attach(await createDeployment(), { zone: "az1", router: "wbe" })).rejects.toMatchObject({
+    code: "unknown-router",
+    hints: ['did you mean "web"?'],
+  });
 });
 
 test("a port on the gateway of a peer belongs to that peer", async () => {

@@ -35,6 +35,10 @@ describe.sequential("16 tenants", () => {
     expect([status, listTenants(stdout)]).toEqual([0, ["t3", "t4"]]);
   });
 
+  test.each(["az1/vcp-t3", "vcp-t3"])("attach %s suggests a router of another domain", async (router) => {
+    expect((await run("attach", router, "ts-t4", "--dry-run")).stderr).toContain('did you mean "vpc-t3"?');
+  });
+
   test.each([
     ["--switch=ts-t33", 'unknown transit switch or transit router "ts-t33"\nhint: did you mean "ts-t'],
     ["--router=az1/vpc-x3", 'unknown router "az1/vpc-x3"\nhint: did you mean "az1/vpc-t3"?'],
