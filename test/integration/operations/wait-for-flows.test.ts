@@ -2,10 +2,10 @@ import { expect, test } from "vitest";
 import { ChangeSession } from "#operations/pipeline/index";
 import type { Probed } from "#operations/pipeline/plan/probe-components";
 import { waitForFlows } from "#operations/pipeline/verify/wait-for-flows";
+import { STOPPED } from "#test/harness/analysis/deployment-fixture";
 import { createExpiringLimits } from "#test/harness/expiring-waits";
 import { getEndpoints } from "#test/harness/zones/endpoints";
 import { startTestSandbox } from "#test/harness/zones/zones";
-import { STOPPED } from "#test/unit/analysis/doctor/deployment-fixture";
 import { buildFault } from "#test/unit/operations/pipeline/scripted-session";
 
 test("a stopped ovn-northd leaves a change pending only if the change needs it", async () => {

@@ -6,8 +6,8 @@ import { DOCTOR_CHECKS, getCheck, runChecks } from "#analysis/doctor/index";
 import { createAbsentDatabase } from "#deployment/state/database-dump";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
 import { DeploymentState } from "#deployment/state/deployment-state";
+import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 import { CASES } from "./doctor/cases/all.ts";
-import { DeploymentFixture } from "./doctor/deployment-fixture.ts";
 import { addVms } from "./trace/fixtures.ts";
 
 /** No case uses this tunnel key. */

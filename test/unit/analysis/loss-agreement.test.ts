@@ -3,9 +3,9 @@
 import { expect, test } from "vitest";
 import { analyzeReachability } from "#analysis/reachability/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
+import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 import { listLossDisagreements } from "#test/harness/analysis/loss-agreement";
 import { CASES } from "./doctor/cases/all.ts";
-import { DeploymentFixture } from "./doctor/deployment-fixture.ts";
 import { addVms } from "./trace/fixtures.ts";
 
 /** No case uses this tunnel key. */

@@ -7,9 +7,9 @@ import { computeStatus } from "#analysis/status/status";
 import { runSteps } from "#core/util/steps";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { countCalls } from "#test/harness/analysis/call-counts";
+import type { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 import { labelToUuid } from "#test/harness/memory/fixture-database";
 import { addChassis } from "#test/unit/deployment/gateway-mutations";
-import type { DeploymentFixture } from "./doctor/deployment-fixture.ts";
 import { buildTenantFixture, getTenantNames } from "./doctor/tenant-fixture.ts";
 import { TIMEOUT_MS } from "./monitoring/follower.ts";
 

@@ -1,11 +1,10 @@
 /** Deployments in which one kind of row, or one kind of ECMP member, occurs many times. */
+
+import type { DeploymentFixture, Row } from "#test/harness/analysis/deployment-fixture";
 import { labelToUuid } from "#test/harness/memory/fixture-database";
 import { addShop } from "./doctor/cases/load-balancers.ts";
-import type { DeploymentFixture } from "./doctor/deployment-fixture.ts";
 import { addPolicy, LEARNED_ROUTE, setRoutes } from "./reachability/fixtures.ts";
 import { createDeploymentWithVms } from "./trace/fixtures.ts";
-
-type Row = Readonly<Record<string, unknown>>;
 
 const repeat = <T>(length: number, create: (i: number) => T) => Array.from({ length }, (_, i) => create(i));
 const getHost = (network: string, i: number) => `${network}.${1 + (i >> 7)}.${1 + (i & 127)}`;

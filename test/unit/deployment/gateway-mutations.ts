@@ -1,13 +1,11 @@
 /** Changes to the gateways of az1's transit port in a `DeploymentFixture`. */
 import { formatGatewayDrainOption } from "#core/model/index";
 import { TRANSIT_SWITCH_PORT_OPTION } from "#core/schema/keys/index";
-import type { DeploymentFixture } from "../analysis/doctor/deployment-fixture.ts";
-
-export type Mutation = (fixture: DeploymentFixture) => unknown;
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 
 /** Adds a chassis to az1. A `registered` chassis is an interconnection gateway that is also in IC-SB and az2. */
 export const addChassis =
-  (name: string, kind: "registered" | "unregistered" | "hypervisor"): Mutation =>
+  (name: string, kind: "registered" | "unregistered" | "hypervisor"): FixtureMutation =>
   (fixture) => {
     const encap = { _uuid: name, type: "geneve", ip: `10.255.1.${name.at(-1)}` };
     const config = { "is-interconn": String(kind !== "hypervisor") };
@@ -24,7 +22,7 @@ export const addChassis =
 
 /** Sets the encapsulation type of a registered chassis in all databases. */
 export const setEncapType =
-  (name: string, type: string): Mutation =>
+  (name: string, type: string): FixtureMutation =>
   (fixture) => {
     for (const database of ["az1.sb", "ic.sb", "az2.sb"] as const)
       fixture.set(database, "Encap", name, { type });
@@ -32,7 +30,7 @@ export const setEncapType =
 
 /** Assigns chassis to az1's transit port, highest priority first. */
 export const assign =
-  (...names: string[]): Mutation =>
+  (...names: string[]): FixtureMutation =>
   (fixture) =>
     fixture
       .add(
@@ -42,7 +40,7 @@ export const assign =
       )
       .set("az1.nb", "Logical_Router_Port", "lr1-ts1", { gateway_chassis: names });
 
-export const assignGroup: Mutation = (fixture) =>
+export const assignGroup: FixtureMutation = (fixture) =>
   fixture
     .add("az1.nb", "HA_Chassis", ...["gw1", "gw3"].map((name) => ({ _uuid: name, chassis_name: name })))
     .add("az1.nb", "HA_Chassis_Group", { name: "group1", ha_chassis: ["gw1", "gw3"] })
@@ -50,38 +48,38 @@ export const assignGroup: Mutation = (fixture) =>
 
 /** Adds an HA chassis group to SB, as ovn-northd does. `hosts` run the VMs behind its router. */
 export const addSbGroup =
-  (hosts: string[], name = "lr1-ts1"): Mutation =>
+  (hosts: string[], name = "lr1-ts1"): FixtureMutation =>
   (fixture) =>
     fixture.add("az1.sb", "HA_Chassis_Group", { name, ref_chassis: hosts });
 
 /** Gives the port's gateways a BFD session with a hypervisor, whether `assign` or `assignGroup` sets them. */
-export const addBfdPeer: Mutation = (fixture) => {
+export const addBfdPeer: FixtureMutation = (fixture) => {
   addChassis("hv8", "hypervisor")(fixture);
   for (const name of ["lr1-ts1", "group1"]) addSbGroup(["hv8"], name)(fixture);
 };
 
 export const drain =
-  (name: string): Mutation =>
+  (name: string): FixtureMutation =>
   (fixture) =>
     fixture.set("az1.nb", "NB_Global", "az1", { options: { [formatGatewayDrainOption(name)]: "true" } });
 
 export const bind =
-  (chassis: string | null): Mutation =>
+  (chassis: string | null): FixtureMutation =>
   (fixture) =>
     fixture.set("az1.sb", "Port_Binding", "cr-lr1-ts1", { chassis });
 
-export const publish: Mutation = (fixture) =>
+export const publish: FixtureMutation = (fixture) =>
   fixture.set("ic.sb", "Port_Binding", "ts1-az1", { gateway: "gw3" });
 
-export const unbindInAz2: Mutation = (fixture) =>
+export const unbindInAz2: FixtureMutation = (fixture) =>
   fixture.set("az2.sb", "Port_Binding", "ts1-az1", { chassis: null });
 
-export const pinRouter: Mutation = (fixture) =>
+export const pinRouter: FixtureMutation = (fixture) =>
   fixture.set("az1.nb", "Logical_Router", "lr1", { options: { chassis: "gw1" } });
 
 /** Declares az1's transit port in IC-NB, like `tsp-add`. */
 export const declarePort =
-  (chassis: string): Mutation =>
+  (chassis: string): FixtureMutation =>
   (fixture) => {
     const options = { [TRANSIT_SWITCH_PORT_OPTION.name]: "ts1-az1", "requested-chassis": chassis };
     fixture
@@ -98,7 +96,7 @@ export const declarePort =
   };
 
 /** Adds the transit router port tr1-a on gw1. */
-export const addTransitRouterPort: Mutation = (fixture) =>
+export const addTransitRouterPort: FixtureMutation = (fixture) =>
   fixture
     .add("ic.nb", "Transit_Router_Port", { name: "tr1-a", chassis: "gw1" })
     .add("ic.nb", "Transit_Router", { name: "tr1", ports: ["tr1-a"] })

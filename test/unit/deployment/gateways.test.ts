@@ -9,8 +9,8 @@ import {
 } from "#core/model/gateways/gateways";
 import { listGatewayDrains } from "#deployment/gateways/gateway-drains";
 import { DeploymentState } from "#deployment/state/deployment-state";
-import { DeploymentFixture } from "../analysis/doctor/deployment-fixture.ts";
-import type { Mutation } from "./gateway-mutations.ts";
+import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import {
   addChassis,
   assign,
@@ -23,7 +23,7 @@ import {
 } from "./gateway-mutations.ts";
 
 /** Builds az1 with the gateways gw1, gw3 and gw4 and the hypervisor hv5. gw2 is in az2, and gw9 does not exist. */
-function resolve(mutations: readonly Mutation[]) {
+function resolve(mutations: readonly FixtureMutation[]) {
   const fixture = new DeploymentFixture();
   const chassis = [
     addChassis("gw3", "registered"),
@@ -40,7 +40,7 @@ function resolve(mutations: readonly Mutation[]) {
 
 /** Gives az1's transit port an HA chassis group, highest priority first. */
 const assignMembers =
-  (...names: string[]): Mutation =>
+  (...names: string[]): FixtureMutation =>
   (fixture) =>
     fixture
       .add(
@@ -51,12 +51,12 @@ const assignMembers =
       .add("az1.nb", "HA_Chassis_Group", { name: "group1", ha_chassis: names })
       .set("az1.nb", "Logical_Router_Port", "lr1-ts1", { ha_chassis_group: "group1" });
 
-const claimPinnedPort: Mutation = (fixture) =>
+const claimPinnedPort: FixtureMutation = (fixture) =>
   fixture
     .drop("az1.sb", "Port_Binding", "cr-lr1-ts1")
     .set("az1.sb", "Port_Binding", "lr1-ts1", { chassis: "gw1" });
 
-test.each<[string, Mutation[], string | null, string | undefined, string[], string | undefined]>([
+test.each<[string, FixtureMutation[], string | null, string | undefined, string[], string | undefined]>([
   // input, active, preferred, usable standbys, obstacle
   ["no assignment", [], "gw1", undefined, [], undefined],
   ["three gateways", [assign("gw1", "gw4", "gw3")], "gw1", "gw1", ["gw4", "gw3"], undefined],
@@ -122,7 +122,7 @@ test.each([
   expect(rankDrainedGateway(resolve([assignGroup, drain(name)]).gateways, name)).toBe(rank);
 });
 
-test.each<[string, string, Mutation[]]>([
+test.each<[string, string, FixtureMutation[]]>([
   ["the standby has taken over", "drained", [assign("gw3", "gw1"), bind("gw3"), publish, unbindInAz2]],
   [
     "az2 still binds a port that IC-SB lacks",
@@ -137,7 +137,7 @@ test.each<[string, string, Mutation[]]>([
   expect(zone && listGatewayDrains(deployment, zone)).toMatchObject([{ name: "gw1", state }]);
 });
 
-test.each<[string, Mutation[], string[]]>([
+test.each<[string, FixtureMutation[], string[]]>([
   ["no assigned port", [], ["gw1", "gw3", "gw4"]],
   ["a port that prefers gw1", [assign("gw1", "gw3")], ["gw3", "gw4", "gw1"]],
   ["an HA chassis group that prefers gw1", [assignMembers("gw1", "gw3")], ["gw3", "gw4", "gw1"]],

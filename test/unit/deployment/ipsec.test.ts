@@ -5,7 +5,7 @@ import { computeStatus } from "#analysis/status/status";
 import { buildTopology } from "#analysis/topology/build-topology";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
 import { DeploymentState } from "#deployment/state/deployment-state";
-import { DeploymentFixture } from "../analysis/doctor/deployment-fixture.ts";
+import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 
 function enableIpsec(...zones: readonly ("az1" | "az2")[]): DeploymentFixture {
   const fixture = new DeploymentFixture();

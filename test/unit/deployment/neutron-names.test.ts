@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { createNameAnnotator } from "#deployment/names/neutron-names";
 import { DeploymentState } from "#deployment/state/deployment-state";
-import { DeploymentFixture } from "../analysis/doctor/deployment-fixture.ts";
+import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 
 const { dumps } = new DeploymentFixture().set("az1.nb", "Logical_Router", "lr1", {
   external_ids: { "neutron:router_name": "web" },

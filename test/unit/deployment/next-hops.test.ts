@@ -10,7 +10,7 @@ import { parseAddress } from "#core/net/prefix";
 import { findReceivingPort, resolveNeighbor } from "#deployment/ports/neighbors";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
 import { DeploymentState } from "#deployment/state/deployment-state";
-import type { FixtureMutation } from "../analysis/doctor/cases/mutations.ts";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import { addOtherTenantPort, noChange } from "../analysis/doctor/cases/mutations.ts";
 import { createDeploymentWithVms } from "../analysis/trace/fixtures.ts";
 

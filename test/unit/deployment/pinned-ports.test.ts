@@ -5,10 +5,10 @@ import { listGateways } from "#analysis/status/gateways";
 import { listActivePorts } from "#deployment/ports/resolved-ports";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { findDrainErrors } from "#operations/gateway/drain-checks";
-import { UNRESPONSIVE } from "../analysis/doctor/deployment-fixture.ts";
+import { UNRESPONSIVE } from "#test/harness/analysis/deployment-fixture";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import { addLeafSwitch } from "../analysis/doctor/leaf-switch.ts";
 import { createDeploymentWithVms } from "../analysis/trace/fixtures.ts";
-import type { Mutation } from "./gateway-mutations.ts";
 import {
   addChassis,
   addTransitRouterPort,
@@ -21,7 +21,7 @@ import {
   unbindInAz2,
 } from "./gateway-mutations.ts";
 
-function load(...mutations: Mutation[]) {
+function load(...mutations: FixtureMutation[]) {
   const fixture = createDeploymentWithVms().drop("az1.nb", "Gateway_Chassis");
   for (const mutate of [addChassis("gw3", "registered"), assign("gw1", "gw3"), ...mutations]) mutate(fixture);
   const deployment = new DeploymentState(fixture.dumps);
@@ -35,13 +35,13 @@ const listErrors = (deployment: DeploymentState) =>
   listFindings(deployment).flatMap(({ code, severity }) => (severity === "error" ? code : []));
 
 const requestInAz2 =
-  (chassis: string): Mutation =>
+  (chassis: string): FixtureMutation =>
   (fixture) =>
     fixture
       .set("az2.nb", "Logical_Switch_Port", "ts1-az1", { options: { "requested-chassis": chassis } })
       .set("az2.sb", "Port_Binding", "ts1-az1", { chassis });
 
-const claimRouterPort: Mutation = (fixture) =>
+const claimRouterPort: FixtureMutation = (fixture) =>
   fixture
     .drop("az1.sb", "Port_Binding", "cr-lr1-ts1")
     .set("az1.sb", "Port_Binding", "lr1-ts1", { chassis: "gw1" })
@@ -49,7 +49,7 @@ const claimRouterPort: Mutation = (fixture) =>
 
 const GATEWAY_ROUTER = [pinRouter, claimRouterPort];
 
-test.each<[string, Mutation[]]>([
+test.each<[string, FixtureMutation[]]>([
   ["Transit_Switch_Port ts1-az1 is bound to gw1 in IC-NB", [declarePort("gw1")]],
   ["router lr1 is pinned to gw1 by options:chassis", [...GATEWAY_ROUTER, requestInAz2("gw1")]],
 ])("if %s, the port has no failover and a drain is refused", (text, mutations) => {
@@ -78,7 +78,7 @@ test("after the failover of a declared port, doctor blames the declaration, and 
   expect(findDrainErrors(deployment, zone, "gw3")).toEqual([]);
 });
 
-test.each<[string, string[], Mutation[]]>([
+test.each<[string, string[], FixtureMutation[]]>([
   ["pins its port to the router's chassis", [], [requestInAz2("gw1")]],
   ["pins its port to another gateway", ["IC0406"], [requestInAz2("gw3")]],
   ["has the option but no binding", ["IC0406"], [requestInAz2("gw1"), unbindInAz2]],
@@ -96,11 +96,12 @@ test("a peer's gateway router is no error in a zone that pins its remote port", 
   expect(listGateways(deployment).ports[0]).toMatchObject({ active: "gw1", state: "peer" });
 });
 
-const stopGateway: Mutation = (fixture) =>
+const stopGateway: FixtureMutation = (fixture) =>
   fixture.setLiveness("az1", { gateways: [{ name: "gw1", liveness: UNRESPONSIVE }] });
-const preferStandby: Mutation = (fixture) => fixture.set("az1.nb", "Gateway_Chassis", "gw1", { priority: 0 });
+const preferStandby: FixtureMutation = (fixture) =>
+  fixture.set("az1.nb", "Gateway_Chassis", "gw1", { priority: 0 });
 
-test.each<[string, string, Mutation[]]>([
+test.each<[string, string, FixtureMutation[]]>([
   ["a router port", "lr1-ts1", []],
   ["a declared router port", "lr1-ts1", [declarePort("gw1")]],
   ["a gateway router's port", "lr1-ts1", GATEWAY_ROUTER],

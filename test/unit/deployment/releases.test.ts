@@ -16,7 +16,7 @@ import {
 import { isDatabaseDump } from "#deployment/state/database-dump";
 import type { DeploymentDumps, LoadedZone } from "#deployment/state/deployment-state";
 import { DeploymentState } from "#deployment/state/deployment-state";
-import { DeploymentFixture } from "../analysis/doctor/deployment-fixture.ts";
+import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 
 function loadZone(dumps: DeploymentDumps): LoadedZone {
   const zone = new DeploymentState(dumps).loadedZones.get("az1");

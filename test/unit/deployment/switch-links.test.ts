@@ -4,8 +4,9 @@ import { listGateways } from "#analysis/status/gateways";
 import { DeploymentState, isLoaded } from "#deployment/state/deployment-state";
 import { findDrainErrors } from "#operations/gateway/drain-checks";
 import { checkZoneRemoval } from "#operations/zone/removal-check";
-import type { FixtureMutation } from "../analysis/doctor/cases/mutations.ts";
-import { DeploymentFixture } from "../analysis/doctor/deployment-fixture.ts";
+import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
+import { setSwitchPort } from "#test/harness/analysis/fixture-mutations";
 import { addLeafSwitch } from "../analysis/doctor/leaf-switch.ts";
 import { createDeploymentWithVms, runTrace } from "../analysis/trace/fixtures.ts";
 
@@ -15,11 +16,6 @@ function load(mutate: FixtureMutation = () => {}): DeploymentState {
   return new DeploymentState(fixture.dumps);
 }
 
-const setPort =
-  (name: string, columns: Record<string, unknown>): FixtureMutation =>
-  (fixture) =>
-    fixture.set("az1.nb", "Logical_Switch_Port", name, columns);
-
 const moveVm: FixtureMutation = (fixture) =>
   fixture
     .add("az1.sb", "Encap", { _uuid: "hv1", type: "geneve", ip: "10.255.0.9" })
@@ -28,11 +24,15 @@ const moveVm: FixtureMutation = (fixture) =>
 
 test.each<[string, FixtureMutation, string]>([
   ["a usable gateway", () => {}, "no-failover: the port is pinned to one chassis"],
-  ["enabled=false", setPort("down1", { enabled: false }), "down: the port is disabled"],
-  ["a peer that names another port", setPort("up1", { peer: "other" }), "down: the port has no peer"],
+  ["enabled=false", setSwitchPort(1, "down1", { enabled: false }), "down: the port is disabled"],
+  [
+    "a peer that names another port",
+    setSwitchPort(1, "up1", { peer: "other" }),
+    "down: the port has no peer",
+  ],
   [
     "no chassis",
-    setPort("down1", { options: { "requested-chassis": undefined } }),
+    setSwitchPort(1, "down1", { options: { "requested-chassis": undefined } }),
     "down: options:requested-chassis is not set",
   ],
   ["a gateway without flows", moveVm, "down: chassis gw1 has no flows for ts1"],
@@ -52,7 +52,7 @@ test("a drain of the port's gateway is refused", () => {
 
 test.each<[string, FixtureMutation, boolean]>([
   ["is in use", () => {}, true],
-  ["is disabled", setPort("down1", { enabled: false }), false],
+  ["is disabled", setSwitchPort(1, "down1", { enabled: false }), false],
   ["has no other zone to reach", (fixture) => fixture.drop("ic.sb", "Port_Binding", "ts1-az2"), false],
 ])("a port that %s decides whether its zone is a dependency", async (_title, mutate, isDependency) => {
   const { reasons } = await checkZoneRemoval(load(mutate), "az1");

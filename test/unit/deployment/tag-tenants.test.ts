@@ -2,8 +2,8 @@ import { expect, test } from "vitest";
 import { findTagTenants } from "#deployment/domains/tag-tenants";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { findTagRuleErrors } from "#operations/attach/attach-checks";
+import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 import { setPortOptions } from "../analysis/doctor/cases/mutations.ts";
-import { DeploymentFixture } from "../analysis/doctor/deployment-fixture.ts";
 
 const [TAG, RULES] = ["ic-route-tag", "ic-route-learn-tag-rules"];
 

@@ -7,16 +7,11 @@ import {
   resolveRegisteredPort,
 } from "#deployment/ports/resolved-ports";
 import { DeploymentState } from "#deployment/state/deployment-state";
+import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
+import { buildFixture } from "#test/harness/analysis/fixture-mutations";
 import { labelToUuid } from "#test/harness/memory/fixture-database";
-import { DeploymentFixture } from "../analysis/doctor/deployment-fixture.ts";
-import type { Mutation } from "./gateway-mutations.ts";
 import { addChassis, bind, pinRouter } from "./gateway-mutations.ts";
-
-function buildFixture(mutations: readonly Mutation[]): DeploymentFixture {
-  const fixture = new DeploymentFixture();
-  for (const mutate of mutations) mutate(fixture);
-  return fixture;
-}
 
 function summarize({ zone, router, routerPort, binding, ...port }: ResolvedTransitPort) {
   const names = { zone: zone?.name, router: router?.name, routerPort: routerPort?.name };
@@ -31,14 +26,14 @@ function listPorts(deployment: DeploymentState, name: string) {
 
 /** Adds the port p1 to az1's copy of ts1. */
 const addSwitchPort =
-  (columns: object): Mutation =>
+  (columns: object): FixtureMutation =>
   (fixture) =>
     fixture
       .add("az1.nb", "Logical_Switch_Port", { name: "p1", ...columns })
       .set("az1.nb", "Logical_Switch", "ts1", { ports: ["ts1-az1", "ts1-az2", "p1"] });
 
 const register =
-  (columns: object): Mutation =>
+  (columns: object): FixtureMutation =>
   (fixture) =>
     fixture.add("ic.sb", "Port_Binding", {
       logical_port: "p1",
@@ -49,24 +44,24 @@ const register =
 
 const MAC = "02:00:00:00:00:01";
 
-const declareSwitchPort: Mutation = (fixture) =>
+const declareSwitchPort: FixtureMutation = (fixture) =>
   fixture
     .add("ic.nb", "Transit_Switch_Port", { name: "p1", chassis: "gw1", addresses: [`${MAC} 169.254.100.9`] })
     .set("ic.nb", "Transit_Switch", "ts1", { ports: ["p1"] });
 
-const declareRouterPort: Mutation = (fixture) =>
+const declareRouterPort: FixtureMutation = (fixture) =>
   fixture
     .add("ic.nb", "Transit_Router_Port", { name: "p1", chassis: "gw1", mac: MAC, networks: ["10.9.0.1/30"] })
     .add("ic.nb", "Transit_Router", { name: "tr1", ports: ["p1"] });
 
-const connectToTransitRouter: Mutation = (fixture) =>
+const connectToTransitRouter: FixtureMutation = (fixture) =>
   fixture
     .add("az1.nb", "Logical_Router_Port", { name: "p1", options: { "interconn-tr": "p1" }, peer: "lr1-ls1" })
     .add("az1.nb", "Logical_Router", { name: "tr1", ports: ["p1"], options: { "interconn-tr": "tr1" } })
     .set("az1.nb", "Logical_Router_Port", "lr1-ls1", { peer: "p1" });
 
 const disable =
-  (table: string, name: string): Mutation =>
+  (table: string, name: string): FixtureMutation =>
   (fixture) =>
     fixture.set("az1.nb", table, name, { enabled: false });
 
@@ -87,7 +82,7 @@ const ROUTER_PORT = {
   active: "gw1",
 };
 
-test.each<[string, Mutation[], object]>([
+test.each<[string, FixtureMutation[], object]>([
   ["is healthy", [], {}],
   ["is not claimed", [bind(null)], { active: null }],
   ["has failed over in SB only", [addChassis("gw3", "registered"), bind("gw3")], { active: "gw3" }],
@@ -114,11 +109,11 @@ test.each<[string, Mutation[], object]>([
     {},
   ],
 ])("resolves a router's port that %s", (_, mutations, expected) => {
-  const deployment = new DeploymentState(buildFixture(mutations).dumps);
+  const deployment = new DeploymentState(buildFixture(...mutations).dumps);
   expect(listPorts(deployment, "az1")).toMatchObject([{ ...ROUTER_PORT, ...expected }]);
 });
 
-test.each<[string, Mutation[], object]>([
+test.each<[string, FixtureMutation[], object]>([
   [
     "a port of type switch",
     [
@@ -148,7 +143,7 @@ test.each<[string, Mutation[], object]>([
     { kind: "Transit_Router_Port", transit: "tr1", router: "lr1", mac: MAC, addresses: ["10.9.0.1/30"] },
   ],
 ])("resolves %s as pinned and bound", (_, mutations, expected) => {
-  const [port] = listPorts(new DeploymentState(buildFixture(mutations).dumps), "az1");
+  const [port] = listPorts(new DeploymentState(buildFixture(...mutations).dumps), "az1");
   expect(port).toMatchObject({
     name: "p1",
     zone: "az1",
@@ -159,11 +154,13 @@ test.each<[string, Mutation[], object]>([
   });
 });
 
-test.each<[string, Mutation, object]>([
+test.each<[string, FixtureMutation, object]>([
   ["Transit_Switch_Port", declareSwitchPort, { transit: "ts1", addresses: ["169.254.100.9"] }],
   ["Transit_Router_Port", declareRouterPort, { transit: "tr1", addresses: ["10.9.0.1/30"] }],
 ])("a %s that no zone has registered is pinned but not bound", (kind, declare, expected) => {
-  expect(listDeclaredPorts(new DeploymentState(buildFixture([declare]).dumps)).map(summarize)).toMatchObject([
+  expect(
+    listDeclaredPorts(new DeploymentState(buildFixture(...[declare]).dumps)).map(summarize),
+  ).toMatchObject([
     { kind, zone: undefined, mac: MAC, isEnabled: null, pinnedTo: "gw1", active: null, ...expected },
   ]);
 });
@@ -177,7 +174,7 @@ test("a port that is still registered on its former transit switch is listed on 
 });
 
 test("a VM port on a transit switch is not a transit port", () => {
-  const deployment = new DeploymentState(buildFixture([addSwitchPort({ addresses: [MAC] })]).dumps);
+  const deployment = new DeploymentState(buildFixture(...[addSwitchPort({ addresses: [MAC] })]).dumps);
   expect(listPorts(deployment, "az1").map(({ name }) => name)).toEqual(["ts1-az1"]);
 });
 
@@ -206,7 +203,7 @@ test.each([
   ["p1", "az1"],
   ["missing", undefined],
 ])("without IC-SB, the owner of port %s is %s according to NB", (port, zone) => {
-  const { dumps } = buildFixture([connectToTransitRouter]);
+  const { dumps } = buildFixture(...[connectToTransitRouter]);
   const icSb = { database: "icSb", remote: "unix:ic-sb.sock", reason: "connection refused" } as const;
   expect(findPortOwner(new DeploymentState({ ...dumps, icSb }).withOptionalIc(), port)?.name).toBe(zone);
 });

@@ -10,9 +10,9 @@ import {
 } from "#deployment/gateways/tunnels";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
 import { DeploymentState } from "#deployment/state/deployment-state";
-import { DeploymentFixture } from "../analysis/doctor/deployment-fixture.ts";
+import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 
-type Mutation = (fixture: DeploymentFixture) => unknown;
 type ZoneSb = "az1.sb" | "az2.sb";
 
 /**
@@ -20,7 +20,7 @@ type ZoneSb = "az1.sb" | "az2.sb";
  * @param encaps each has the form `TYPE IP [KEY=VALUE]`
  */
 const setEncaps =
-  (chassis: string, encaps: string[], databases: ZoneSb[] = ["az1.sb", "az2.sb"]): Mutation =>
+  (chassis: string, encaps: string[], databases: ZoneSb[] = ["az1.sb", "az2.sb"]): FixtureMutation =>
   (fixture) => {
     const rows = encaps.map((text) => {
       const [type, ip, ...options] = text.split(" ");
@@ -39,22 +39,22 @@ const setEncaps =
   };
 
 const setTransportZones =
-  (chassis: string, ...names: string[]): Mutation =>
+  (chassis: string, ...names: string[]): FixtureMutation =>
   (fixture) =>
     fixture.set("az1.sb", "Chassis", chassis, { transport_zones: names });
 
 const enableIpsec =
-  (zone: "az1" | "az2"): Mutation =>
+  (zone: "az1" | "az2"): FixtureMutation =>
   (fixture) =>
     fixture.set(`${zone}.nb`, "NB_Global", zone, { ipsec: true });
 
-const addHypervisor: Mutation = (fixture) =>
+const addHypervisor: FixtureMutation = (fixture) =>
   fixture
     .add("az1.sb", "Encap", { _uuid: "hv1", type: "geneve", ip: "10.255.0.31" })
     .add("az1.sb", "Chassis", { name: "hv1", encaps: ["hv1"] });
 
 const dropRemoteChassis =
-  (database: ZoneSb, chassis: string, port: string): Mutation =>
+  (database: ZoneSb, chassis: string, port: string): FixtureMutation =>
   (fixture) =>
     fixture
       .set(database, "Port_Binding", port, { chassis: null })
@@ -63,7 +63,7 @@ const dropRemoteChassis =
 
 const useVxlan = [setEncaps("gw1", ["vxlan 192.0.2.1"]), setEncaps("gw2", ["vxlan 192.0.2.2"])];
 
-function buildDumps(mutations: readonly Mutation[]): DeploymentDumps {
+function buildDumps(mutations: readonly FixtureMutation[]): DeploymentDumps {
   const fixture = new DeploymentFixture();
   for (const mutate of mutations) mutate(fixture);
   return fixture.dumps;
@@ -85,7 +85,7 @@ function summarize(dumps: DeploymentDumps, query: Partial<TunnelQuery> = {}): st
 
 const HEALTHY = "geneve 10.255.0.1 > 10.255.0.2 port 6081 +58";
 
-test.each<[string, Mutation[], string, Partial<TunnelQuery>?]>([
+test.each<[string, FixtureMutation[], string, Partial<TunnelQuery>?]>([
   ["two Geneve gateways have a tunnel", [], HEALTHY],
   [
     "Geneve is preferred to VXLAN",
@@ -119,7 +119,7 @@ test.each<[string, Mutation[], string, Partial<TunnelQuery>?]>([
     "address-unusable: other hosts cannot reach tunnel address one of chassis gw1",
   ],
   ...["127.0.0.1", "0.0.0.0", "::1", "::", "::ffff:127.0.0.1", "224.0.0.1", "255.255.255.255"].flatMap((ip) =>
-    ["gw1", "gw2"].map((chassis): [string, Mutation[], string] => [
+    ["gw1", "gw2"].map((chassis): [string, FixtureMutation[], string] => [
       `${ip} on ${chassis} has no tunnel to an ordinary address`,
       [setEncaps(chassis, [`geneve ${ip}`])],
       `address-unusable: other hosts cannot reach tunnel address ${ip} of chassis ${chassis}`,

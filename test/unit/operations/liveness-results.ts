@@ -3,7 +3,7 @@ import type { ComponentLiveness } from "#core/connection/component-liveness";
 import { assessDatabase } from "#core/connection/database-liveness";
 import type { DeploymentLiveness, ZoneLiveness } from "#deployment/liveness/liveness";
 import type { LivenessOptions } from "#deployment/probes/probe-liveness";
-import { WORKING } from "#test/unit/analysis/doctor/deployment-fixture";
+import { WORKING } from "#test/harness/analysis/deployment-fixture";
 
 export const UNKNOWN = { state: "unknown", text: "was not tested", hint: "retry" } as const;
 export const UNTESTABLE = { ...UNKNOWN, isUntestable: true } as const;

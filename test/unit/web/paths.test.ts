@@ -2,10 +2,10 @@ import { expect, test } from "vitest";
 import { diagnoseDeployment } from "#analysis/status/diagnose-deployment";
 import { buildTopology } from "#analysis/topology/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
+import type { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 import { createLinkStatusLookup } from "#web/model/link-status";
 import { countVerdicts, findDestinations } from "#web/model/paths";
 import { TopologyIndex } from "#web/model/topology-index";
-import type { DeploymentFixture } from "../analysis/doctor/deployment-fixture.ts";
 import { addPolicy } from "../analysis/reachability/fixtures.ts";
 import { createDeploymentWithVms } from "../analysis/trace/fixtures.ts";
 

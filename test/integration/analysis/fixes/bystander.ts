@@ -1,6 +1,7 @@
 /** Adds the rows that turn a doctor test case into a deployment with two tenants. */
+
+import type { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 import { labelToUuid } from "#test/harness/memory/fixture-database";
-import type { DeploymentFixture } from "#test/unit/analysis/doctor/deployment-fixture";
 
 /** The name of the bystander's transit switch, and of its router in both zones. */
 export const BYSTANDER = "bystander";

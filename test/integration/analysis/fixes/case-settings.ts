@@ -1,5 +1,6 @@
 /** Settings for the doctor test cases on real servers. A key is a code and the position among the cases of that code. */
-import type { FixtureMutation } from "#test/unit/analysis/doctor/cases/mutations";
+
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import { setGateways } from "#test/unit/analysis/doctor/cases/traffic-loss";
 import { BYSTANDER, BYSTANDER_PATHS } from "./bystander.ts";
 

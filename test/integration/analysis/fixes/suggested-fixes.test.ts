@@ -4,10 +4,10 @@ import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import type { PathSet } from "#analysis/paths/paths";
 import { analyzeReachability, compareReachability } from "#analysis/reachability/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
+import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
 import { CASES } from "#test/unit/analysis/doctor/cases/all";
-import type { FixtureMutation } from "#test/unit/analysis/doctor/cases/mutations";
-import { DeploymentFixture } from "#test/unit/analysis/doctor/deployment-fixture";
 import { addBystander, addNetwork, BYSTANDER, BYSTANDER_PATHS } from "./bystander.ts";
 import {
   CHECKS_WITHOUT_RUNNABLE_FIX,

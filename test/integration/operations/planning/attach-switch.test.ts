@@ -7,7 +7,7 @@ import { attachRouter } from "#operations/attach/attach-router";
 import { detachRouter } from "#operations/attach/detach-router";
 import type { AttachRouterSpec, RouterLink } from "#operations/attach/router-spec";
 import { simulateEdit } from "#operations/pipeline/simulate/simulate-edit";
-import type { Mutation } from "#test/unit/deployment/gateway-mutations";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import { addChassis, assignGroup } from "#test/unit/deployment/gateway-mutations";
 import type { PlannedDeployment } from "./planned-deployment.ts";
 import { addRouter, addTransitSwitch, deleteRouter, usePlannedDeployments } from "./planned-deployment.ts";
@@ -15,7 +15,7 @@ import { addRouter, addTransitSwitch, deleteRouter, usePlannedDeployments } from
 const createBareDeployment = usePlannedDeployments();
 
 /** Adds the unattached router red to az1, and the empty transit switch ts2. */
-const createDeployment = (...mutations: Mutation[]) =>
+const createDeployment = (...mutations: FixtureMutation[]) =>
   createBareDeployment(addRouter("az1", "red"), addTransitSwitch("ts2"), ...mutations);
 
 const RED = { router: "red", transit: "ts2" };
@@ -33,7 +33,7 @@ const detach = (deployment: PlannedDeployment, link: Partial<RouterLink> = {}) =
   deployment.run((session, options) => detachRouter(session, { ...RED, ...link }, options));
 
 /** Connects lr1 to ts1 a second time. Both of its addresses are reserved. */
-const addSecondPort: Mutation = (fixture) =>
+const addSecondPort: FixtureMutation = (fixture) =>
   fixture
     .add("az1.nb", "Logical_Router_Port", {
       name: "second",
@@ -189,7 +189,7 @@ test("a reservation conflicts with a concurrent one, and its rollback releases o
   expect(changes.map((change) => change.new?.["external_ids"])).toEqual([ts?.external_ids]);
 });
 
-const unsetRouteOptions: Mutation = (fixture) =>
+const unsetRouteOptions: FixtureMutation = (fixture) =>
   fixture.set("az1.nb", "NB_Global", "az1", {
     options: { "ic-route-adv": undefined, "ic-route-learn": "false" },
   });
@@ -211,7 +211,7 @@ test.each([
 
 const LR1 = { router: "lr1", transit: "ts1" };
 
-test.each<[string, Partial<AttachRouterSpec>, Mutation[], "errors" | "warnings"]>([
+test.each<[string, Partial<AttachRouterSpec>, FixtureMutation[], "errors" | "warnings"]>([
   [
     "setting gateways would remove HA chassis group group1 from port lr1-ts1",
     { ...LR1, gateways: [{ chassis: "gw1", priority: 1 }] },
@@ -248,7 +248,7 @@ test("a port with an HA chassis group gets no default gateways", async () => {
   expect(await attach(await createDeployment(assignGroup), LR1)).toMatchObject({ targets: [] });
 });
 
-test.each<[string, Partial<AttachRouterSpec>, ...Mutation[]]>([
+test.each<[string, Partial<AttachRouterSpec>, ...FixtureMutation[]]>([
   ['invalid address "10.9.0.1"', { addresses: ["10.9.0.1"] }],
   ['invalid address "10.9.0/24"', { addresses: ["10.9.0/24"] }],
   ['invalid MAC address "0a:00"', { mac: "0a:00" }],

@@ -5,7 +5,7 @@ import { detachRouter } from "#operations/attach/detach-router";
 import type { AttachRouterSpec, RouterLink } from "#operations/attach/router-spec";
 import { exportManifest } from "#operations/manifest/index";
 import { planChange } from "#operations/pipeline/index";
-import type { Mutation } from "#test/unit/deployment/gateway-mutations";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import { addChassis } from "#test/unit/deployment/gateway-mutations";
 import type { PlannedDeployment } from "./planned-deployment.ts";
 import { addRouter, deleteRouter, usePlannedDeployments } from "./planned-deployment.ts";
@@ -13,7 +13,7 @@ import { addRouter, deleteRouter, usePlannedDeployments } from "./planned-deploy
 const createBareDeployment = usePlannedDeployments();
 
 /** Adds the transit router tr1, and the router red and the switch web to az1. */
-const createDeployment = (...mutations: Mutation[]) =>
+const createDeployment = (...mutations: FixtureMutation[]) =>
   createBareDeployment(
     addRouter("az1", "red"),
     (fixture) =>
@@ -45,7 +45,7 @@ function describeRouterPort(deployment: PlannedDeployment, name: string) {
 }
 
 const addTransitPort =
-  (name: string, chassis: string): Mutation =>
+  (name: string, chassis: string): FixtureMutation =>
   (fixture) =>
     fixture
       .add("ic.nb", "Transit_Router_Port", {
@@ -174,7 +174,7 @@ test.each([
 
 const GATEWAYS = ["gw1", "gw3"].map((chassis) => ({ chassis, priority: 1 }));
 
-test.each<[string, Partial<AttachRouterSpec>, ...Mutation[]]>([
+test.each<[string, Partial<AttachRouterSpec>, ...FixtureMutation[]]>([
   ["transit routers do not exchange routes", { tag: "red" }],
   ["transit routers do not exchange routes", { awaitsRoutes: true }],
   ["a transit router port accepts only one gateway", { gateways: GATEWAYS }],

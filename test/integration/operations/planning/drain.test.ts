@@ -4,9 +4,9 @@ import type { DeploymentEndpoints } from "#core/connection/endpoints";
 import { drainGateway, undrainGateway } from "#operations/gateway/drain";
 import type { ChangeOptions, ChangeResult } from "#operations/pipeline/index";
 import { ChangeSession } from "#operations/pipeline/index";
+import { STOPPED } from "#test/harness/analysis/deployment-fixture";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
-import { STOPPED } from "#test/unit/analysis/doctor/deployment-fixture";
-import type { Mutation } from "#test/unit/deployment/gateway-mutations";
 import {
   addBfdPeer,
   addChassis,
@@ -23,7 +23,7 @@ import { MISSING_SERVER, usePlannedDeployments } from "./planned-deployment.ts";
 const createDeployment = usePlannedDeployments();
 
 const PAIR = [addChassis("gw3", "registered"), assign("gw1", "gw3"), addBfdPeer];
-const lowerGw1: Mutation = (fixture) =>
+const lowerGw1: FixtureMutation = (fixture) =>
   fixture.set("az1.nb", "Gateway_Chassis", "gw1", {
     priority: 0,
     external_ids: { "ovn-ic-saved-priority": "9", "ovn-ic-drain-priority": "0" },
@@ -42,7 +42,7 @@ const loseSb =
   });
 const makePeer: Outage = ({ zones }) => ({ zones: zones.slice(0, 1) });
 
-async function open(mutations: Mutation[], outages: Outage[] = [], liveness: LivenessScript = {}) {
+async function open(mutations: FixtureMutation[], outages: Outage[] = [], liveness: LivenessScript = {}) {
   let session = await (await createDeployment(...mutations)).openSession();
   if (outages.length > 0) {
     let { endpoints } = session;
@@ -66,7 +66,8 @@ function skipWaits(): ChangeOptions {
 const summarize = ({ status, verification }: ChangeResult) => [status, verification?.result];
 
 test("a name that selects no single gateway of a readable zone is rejected", async () => {
-  const shareHost: Mutation = (fixture) => fixture.set("az1.sb", "Chassis", "gw3", { hostname: "host1" });
+  const shareHost: FixtureMutation = (fixture) =>
+    fixture.set("az1.sb", "Chassis", "gw3", { hostname: "host1" });
   const session = await open([...PAIR, shareHost], [makePeer]);
   const hints = (pattern: string) => [expect.stringContaining(pattern)];
   const errors = {
@@ -84,14 +85,14 @@ test("a name that selects no single gateway of a readable zone is rejected", asy
 });
 
 test("a chassis name precedes a hostname and a zone's name, and a removed chassis can be undrained", async () => {
-  const rename: Mutation = (fixture) => fixture.set("az1.sb", "Chassis", "gw3", { hostname: "az2" });
+  const rename: FixtureMutation = (fixture) => fixture.set("az1.sb", "Chassis", "gw3", { hostname: "az2" });
   const session = await open([...PAIR, rename, drain("az2")]);
   const { plan } = await undrainGateway(session, "az2", DRY_RUN);
   expect(plan.steps).toMatchObject([{ zone: "az1", rows: [{ table: "NB_Global" }] }]);
 });
 
 test("a drain warns about a port of a router that is not interconnected", async () => {
-  const addBindings: Mutation = (fixture) =>
+  const addBindings: FixtureMutation = (fixture) =>
     fixture.add("az1.sb", "Datapath_Binding", { _uuid: "other", tunnel_key: 9 }).add(
       "az1.sb",
       "Port_Binding",
@@ -169,7 +170,8 @@ test.each<[string, string, string, Outage[], string[]?]>([
   ["IC-NB and with a peer", "gw1", "pending", [loseIcNb, makePeer]],
   ["IC-NB and with a waived peer", "gw1", "unverified", [loseIcNb, makePeer], ["unreachable-zone=az2"]],
 ])("without %s, the undrain of %s is written and %s", async (_, name, verdict, outages, allow = []) => {
-  const shareHost: Mutation = (fixture) => fixture.set("az1.sb", "Chassis", "gw3", { hostname: "host1" });
+  const shareHost: FixtureMutation = (fixture) =>
+    fixture.set("az1.sb", "Chassis", "gw3", { hostname: "host1" });
   const session = await open([...DRAINED, shareHost], outages);
   const result = await undrainGateway(session, name, { allow });
   expect(summarize(result)).toEqual(["applied", verdict]);

@@ -7,12 +7,12 @@ import {
   requireAddressPool,
   reserveAddresses,
 } from "#operations/ipam/reservations";
-import type { Mutation } from "#test/unit/deployment/gateway-mutations";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import { addTransitSwitch, usePlannedDeployments } from "./planned-deployment.ts";
 
 const createDeployment = usePlannedDeployments();
 
-function reserve(reservations: Record<string, string>): Mutation {
+function reserve(reservations: Record<string, string>): FixtureMutation {
   const entries = Object.entries(reservations).map(([address, owner]) => [
     formatReservationKey(address),
     owner,

@@ -7,7 +7,7 @@ import type { Manifest, ZoneManifest } from "#operations/manifest/index";
 import { applyManifest, exportManifest } from "#operations/manifest/index";
 import type { AttachmentManifest, ChassisPriorities } from "#operations/manifest/manifest";
 import { setZoneDrained } from "#operations/pipeline/simulate/zone-drain";
-import type { Mutation } from "#test/unit/deployment/gateway-mutations";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import { addChassis, assignGroup } from "#test/unit/deployment/gateway-mutations";
 import type { PlannedDeployment } from "./planned-deployment.ts";
 import { addRouter, addTransitSwitch, deleteRouter, usePlannedDeployments } from "./planned-deployment.ts";
@@ -15,7 +15,7 @@ import { addRouter, addTransitSwitch, deleteRouter, usePlannedDeployments } from
 const createBareDeployment = usePlannedDeployments();
 
 /** Adds the unattached routers red and blue to az1, and red to az2. */
-const createDeployment = (...mutations: Mutation[]) =>
+const createDeployment = (...mutations: FixtureMutation[]) =>
   createBareDeployment(
     addRouter("az1", "red"),
     addRouter("az1", "blue"),
@@ -224,11 +224,11 @@ test("adoption makes a manifest the owner of existing rows and keys", async () =
 
 const GROUP1 = { zones: { az1: { ha_chassis_groups: { group1: { gw1: 0, gw3: 0 } } } } };
 const markTs1 =
-  (external_ids: Record<string, string>): Mutation =>
+  (external_ids: Record<string, string>): FixtureMutation =>
   (fixture) =>
     fixture.set("ic.nb", "Transit_Switch", "ts1", { external_ids });
 
-test.each<[string, Sections | Sections[], ...Mutation[]]>([
+test.each<[string, Sections | Sections[], ...FixtureMutation[]]>([
   [
     "transit switch ts1 and 1 port are not adopted: managed by kube-ovn",
     EXISTING,
@@ -251,13 +251,13 @@ test.each<[string, Sections | Sections[], ...Mutation[]]>([
   });
 });
 
-const ownLr1Port: Mutation = (fixture) =>
+const ownLr1Port: FixtureMutation = (fixture) =>
   fixture.set("az1.nb", "Logical_Switch_Port", "ts1-az1", { external_ids: { "ovn-ic-apply": "blue" } });
-const ownGroup1: Mutation = (fixture) =>
+const ownGroup1: FixtureMutation = (fixture) =>
   fixture.set("az1.nb", "HA_Chassis_Group", "group1", { external_ids: { "ovn-ic-apply": "blue" } });
 const CHANGED_GROUP1 = { zones: { az1: { ha_chassis_groups: { group1: { gw1: 5 } } } } };
 const addDeclaredPort =
-  (transitSwitch: string, owner?: string): Mutation =>
+  (transitSwitch: string, owner?: string): FixtureMutation =>
   (fixture) =>
     fixture
       .add("ic.nb", "Transit_Switch_Port", {
@@ -274,7 +274,7 @@ const attachBoth = (port: AttachmentManifest) => [
 ];
 const ASSERTION = { from: "az1/lr1", to: "az2/lr2", expect: "reachable" } as const;
 
-test.each<[string, Sections | Sections[], ...Mutation[]]>([
+test.each<[string, Sections | Sections[], ...FixtureMutation[]]>([
   ['2 manifests are named "red"', [{}, {}]],
   ['unknown zone "az3"', { zones: { az3: {} } }],
   ['unknown router "green" in zone az1', { zones: { az1: attach("green", "ts1") } }],

@@ -20,10 +20,10 @@ import type { ChangeOptions, ChangeResult, ChangeSession, EditPlan } from "#oper
 import { SimulatedDeployment } from "#operations/pipeline/index";
 import { openSession } from "#operations/pipeline/session/open-session";
 import { RBAC_TABLES } from "#operations/snapshot/server-access";
+import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import { insert, namedUuid, transact } from "#test/harness/databases/transact";
 import { waitUntil } from "#test/harness/wait";
-import { DeploymentFixture } from "#test/unit/analysis/doctor/deployment-fixture";
-import type { Mutation } from "#test/unit/deployment/gateway-mutations";
 import { buildState } from "#test/unit/operations/pipeline/fixture-states";
 import { addColumns } from "#test/unit/operations/snapshot/ic-databases";
 
@@ -97,7 +97,7 @@ async function replaceRows({ client }: Server, source: AnyRowSource): Promise<vo
  */
 export function usePlannedDeployments({
   hasRbac = false,
-} = {}): (...mutations: Mutation[]) => Promise<PlannedDeployment> {
+} = {}): (...mutations: FixtureMutation[]) => Promise<PlannedDeployment> {
   let servers: Server[] = [];
   beforeAll(async () => {
     servers = await Promise.all(
@@ -151,7 +151,7 @@ export class PlannedDeployment {
   }
 
   /** Replaces the rows with those of a fixture, without running the controllers. */
-  reset(...mutations: readonly Mutation[]): this {
+  reset(...mutations: readonly FixtureMutation[]): this {
     this.state = buildState(mutations);
     return this;
   }
@@ -239,13 +239,13 @@ export class PlannedDeployment {
 
 /** Adds a router without ports. */
 export const addRouter =
-  (zone: "az1" | "az2", name: string, columns = {}): Mutation =>
+  (zone: "az1" | "az2", name: string, columns = {}): FixtureMutation =>
   (fixture) =>
     fixture.add(`${zone}.nb`, "Logical_Router", { name, ...columns });
 
 /** Adds a transit switch without ports. */
 export const addTransitSwitch =
-  (name: string, columns = {}): Mutation =>
+  (name: string, columns = {}): FixtureMutation =>
   (fixture) =>
     fixture.add("ic.nb", "Transit_Switch", { name, ...columns });
 

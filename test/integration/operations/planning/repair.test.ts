@@ -5,7 +5,7 @@ import { DeploymentState } from "#deployment/state/deployment-state";
 import type { ChangeOptions } from "#operations/pipeline/index";
 import type { RepairSpec } from "#operations/repair/apply-fixes";
 import { applyFixes } from "#operations/repair/apply-fixes";
-import { DeploymentFixture } from "#test/unit/analysis/doctor/deployment-fixture";
+import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 import { usePlannedDeployments } from "./planned-deployment.ts";
 
 const createDeployment = usePlannedDeployments();

@@ -1,14 +1,14 @@
 import { expect, test } from "vitest";
 import type { RestoreSpec } from "#operations/snapshot/restore-snapshot";
 import { prepareRestore, restoreSnapshot } from "#operations/snapshot/restore-snapshot";
-import { DeploymentFixture } from "#test/unit/analysis/doctor/deployment-fixture";
-import type { Mutation } from "#test/unit/deployment/gateway-mutations";
+import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import { addTransitSwitch, usePlannedDeployments } from "./planned-deployment.ts";
 
 const createDeployment = usePlannedDeployments();
 
 /** Plans the restore of a snapshot that has the additional switch ts2, the zone az3 and a TCP listener. */
-async function planRestore(spec: RestoreSpec, ...mutations: Mutation[]) {
+async function planRestore(spec: RestoreSpec, ...mutations: FixtureMutation[]) {
   const saved = new DeploymentFixture()
     .add("ic.sb", "Availability_Zone", { name: "az3" })
     .add("ic.nb", "Connection", { _uuid: "tcp", target: "ptcp:6645" })
@@ -29,7 +29,7 @@ async function planRestore(spec: RestoreSpec, ...mutations: Mutation[]) {
   };
 }
 
-const deletePort: Mutation = (fixture) =>
+const deletePort: FixtureMutation = (fixture) =>
   fixture
     .drop("az1.nb", "Logical_Switch_Port", "ts1-az1")
     .set("az1.nb", "Logical_Switch", "ts1", { ports: ["ts1-az2"] });

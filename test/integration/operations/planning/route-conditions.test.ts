@@ -1,15 +1,15 @@
 import { expect, test } from "vitest";
 import { AGGREGATE_KEY } from "#core/schema/keys/index";
 import { routeOfferedCondition, routePresentCondition } from "#operations/wait/wait-conditions";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import { createExpiringLimits } from "#test/harness/expiring-waits";
-import type { Mutation } from "#test/unit/deployment/gateway-mutations";
 import { buildState } from "#test/unit/operations/pipeline/fixture-states";
 import { addRouter, usePlannedDeployments } from "./planned-deployment.ts";
 
 const createDeployment = usePlannedDeployments();
 
 const withAlias = (alias: string) => ({ external_ids: { "neutron:router_name": alias } });
-const addRows: Mutation = (fixture) =>
+const addRows: FixtureMutation = (fixture) =>
   fixture
     .set("az1.nb", "Logical_Router", "lr1", {
       ...withAlias("web"),

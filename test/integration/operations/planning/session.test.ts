@@ -3,16 +3,16 @@ import type { DeploymentEndpoints, ZoneEndpoints } from "#core/connection/endpoi
 import { ProblemError } from "#core/util/problem";
 import { openSession } from "#operations/index";
 import { ChangeSession } from "#operations/pipeline/index";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import { createExpiringLimits } from "#test/harness/expiring-waits";
 import { fixtureUuid } from "#test/harness/memory/memory-zone";
 import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
-import type { Mutation } from "#test/unit/deployment/gateway-mutations";
 import { addRouter, MISSING_SERVER, usePlannedDeployments } from "./planned-deployment.ts";
 
 const createDeployment = usePlannedDeployments();
 
 /** A router without a datapath would be read in any case, because ovn-northd has not processed it yet. */
-const addDatapath: Mutation = (fixture) =>
+const addDatapath: FixtureMutation = (fixture) =>
   fixture.add("az1.sb", "Datapath_Binding", {
     _uuid: "spare",
     tunnel_key: 9,

@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test, vi } from "vitest";
 import type { RouteWaitOptions } from "#operations/attach/wait-for-routes";
 import { waitForRoutes } from "#operations/attach/wait-for-routes";
-import type { Mutation } from "#test/unit/deployment/gateway-mutations";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import type { PlannedDeployment } from "./planned-deployment.ts";
 import { usePlannedDeployments } from "./planned-deployment.ts";
 
@@ -20,19 +20,19 @@ async function wait(deployment: PlannedDeployment, options: Partial<RouteWaitOpt
 }
 
 const addRoute =
-  (ip_prefix: string): Mutation =>
+  (ip_prefix: string): FixtureMutation =>
   (fixture) =>
     fixture
       .add("az1.nb", "Logical_Router_Static_Route", { _uuid: "own", ip_prefix, nexthop: "10.0.1.9" })
       .set("az1.nb", "Logical_Router", "lr1", { static_routes: ["10.0.2.1/24", "own"] });
 const learnOnly =
-  (prefix: string): Mutation =>
+  (prefix: string): FixtureMutation =>
   (fixture) =>
     fixture.set("az2.nb", "Logical_Router_Port", "lr2-ts1", { options: { "ic-route-filter-learn": prefix } });
-const stopAdvertising: Mutation = (fixture) =>
+const stopAdvertising: FixtureMutation = (fixture) =>
   fixture.set("az1.nb", "NB_Global", "az1", { options: { "ic-route-adv": "false" } });
 /** Undoes the work of az2's controller. */
-const forgetRoute: Mutation = (fixture) =>
+const forgetRoute: FixtureMutation = (fixture) =>
   fixture
     .drop("az2.nb", "Logical_Router_Static_Route")
     .set("az2.nb", "Logical_Router", "lr2", { static_routes: [] });

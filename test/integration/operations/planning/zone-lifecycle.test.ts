@@ -4,7 +4,7 @@ import { formatReservationKey } from "#core/model/index";
 import { CONTROLLER_MODE_KEY } from "#core/schema/keys/index";
 import { createControllerCheck } from "#operations/zone/controller-check";
 import { adoptZone, decommissionZone, drainZone, renameZone, undrainZone } from "#operations/zone/lifecycle";
-import type { Mutation } from "#test/unit/deployment/gateway-mutations";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import { addRouter, usePlannedDeployments } from "./planned-deployment.ts";
 
 const createDeployment = usePlannedDeployments();
@@ -13,19 +13,19 @@ const DRY_RUN = { dryRun: true, force: true };
 const AZ2_DATABASES = ["az2.nb", "az2.sb"];
 
 const setOptions =
-  (options: Record<string, string | undefined>): Mutation =>
+  (options: Record<string, string | undefined>): FixtureMutation =>
   (fixture) =>
     fixture.set("az2.nb", "NB_Global", "az2", { options });
 const DRAINED = setOptions({ "ic-route-adv": "false", "ovn-ic-drained": "true" });
-const reserve: Mutation = (fixture) =>
+const reserve: FixtureMutation = (fixture) =>
   fixture.set("ic.nb", "Transit_Switch", "ts1", {
     external_ids: { [formatReservationKey("169.254.100.2/24")]: "az2/lr2" },
   });
 const nameNb =
-  (name: string): Mutation =>
+  (name: string): FixtureMutation =>
   (fixture) =>
     fixture.set("az2.nb", "NB_Global", "az2", { _uuid: "az2", name });
-const addStaticRoute: Mutation = (fixture) =>
+const addStaticRoute: FixtureMutation = (fixture) =>
   fixture
     .add("az1.nb", "Logical_Router_Static_Route", {
       _uuid: "own",
@@ -38,7 +38,7 @@ describe("drain", () => {
   const UNMOVED =
     "a drain does not move all traffic: az1 has static route 10.9.0.0/16 with a next hop in az2";
 
-  test.each<[string, Mutation[], string[]]>([
+  test.each<[string, FixtureMutation[], string[]]>([
     ["an ordinary zone", [], []],
     [
       "a zone of kube-ovn",
@@ -89,7 +89,7 @@ describe("drain", () => {
     expect(listStopped(plan.errors)).toEqual(["the controller"]);
   });
 
-  test.each<[string, Mutation[], boolean]>([
+  test.each<[string, FixtureMutation[], boolean]>([
     ["that advertises", [], false],
     ["that was drained", [DRAINED], false],
     ["that has never advertised", [setOptions({ "ic-route-adv": undefined })], true],
@@ -109,7 +109,7 @@ describe("drain", () => {
 describe("decommission", () => {
   const CONFIGURED = "az2: the zone is still configured";
 
-  async function decommission(mutations: Mutation[], access: "peer" | string[] = [], zone = "az2") {
+  async function decommission(mutations: FixtureMutation[], access: "peer" | string[] = [], zone = "az2") {
     const deployment = await createDeployment(...mutations);
     if (access === "peer") deployment.configuredZones = ["az1"];
     else deployment.unreachable = access;
@@ -145,7 +145,7 @@ describe("decommission", () => {
   const ASSUMED = "az2: its controller is assumed to be stopped: its NB and SB cannot be read";
   const UNTESTED = "az2: its controller was not tested, because its SB cannot be read";
 
-  test.each<[string, Mutation[], "peer" | string[], unknown[], number]>([
+  test.each<[string, FixtureMutation[], "peer" | string[], unknown[], number]>([
     [
       "is down and not drained",
       [],

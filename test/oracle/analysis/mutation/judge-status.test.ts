@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { DeploymentState } from "#deployment/state/deployment-state";
-import type { DeploymentFixture } from "#test/unit/analysis/doctor/deployment-fixture";
+import type { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 import { addRoutedNetworks, setRoutes } from "#test/unit/analysis/reachability/fixtures";
 import { createDeploymentWithVms } from "#test/unit/analysis/trace/fixtures";
 import { judgeStatus } from "./judge-status.ts";

@@ -6,30 +6,29 @@ import { parseAssertions } from "#core/model/transit/assertions";
 import { selectDomains } from "#deployment/scope/select-domains";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { planChange } from "#operations/pipeline/index";
+import type { ChainedMutation } from "#test/harness/analysis/fixture-mutations";
 import { labelToUuid } from "#test/harness/memory/fixture-database";
 import { buildUnreachable } from "#test/unit/deployment/state/dump-fixtures";
 import { listEditsBetween } from "#test/unit/operations/pipeline/state-edits";
 import { addAssertion } from "../doctor/cases/ports.ts";
-import type { DeploymentFixture } from "../doctor/deployment-fixture.ts";
 import { addAcl, addPolicy, addRoutedNetworks, setRoutes } from "../reachability/fixtures.ts";
 import { createDeploymentWithVms, secureVmPorts } from "../trace/fixtures.ts";
 
-type Change = (fixture: DeploymentFixture) => DeploymentFixture;
-
-const keep: Change = (fixture) => fixture;
-const blockSsh: Change = (fixture) => addAcl(fixture, "tcp.dst == 22");
-const blockHalf: Change = (fixture) =>
+const keep: ChainedMutation = (fixture) => fixture;
+const blockSsh: ChainedMutation = (fixture) => addAcl(fixture, "tcp.dst == 22");
+const blockHalf: ChainedMutation = (fixture) =>
   addPolicy(fixture, { match: "ip4.dst == 10.0.2.128/25", action: "drop" });
-const dropRoute: Change = (fixture) => setRoutes(fixture, "drop");
-const addOtherTenant: Change = (fixture) => fixture.add("az2.nb", "Logical_Router", { name: "blue" });
+const dropRoute: ChainedMutation = (fixture) => setRoutes(fixture, "drop");
+const addOtherTenant: ChainedMutation = (fixture) =>
+  fixture.add("az2.nb", "Logical_Router", { name: "blue" });
 
-function build(change: Change, assertion: object, zones = 2): DeploymentState {
+function build(change: ChainedMutation, assertion: object, zones = 2): DeploymentState {
   const { dumps } = addAssertion(change(createDeploymentWithVms()), assertion);
   return new DeploymentState({ ...dumps, zones: dumps.zones.slice(0, zones) });
 }
 
 /** Each result is the state of `reachable`, followed by that of `unreachable`. */
-const CASES: readonly [string, Change, object, both: string, fromAz1: string][] = [
+const CASES: readonly [string, ChainedMutation, object, both: string, fromAz1: string][] = [
   ["a working path", keep, {}, "satisfied violated", "undecided undecided"],
   ["all traffic, of which one port is blocked", blockSsh, {}, "violated violated", "undecided undecided"],
   ["a blocked port", blockSsh, { protocol: "tcp", port: 22 }, "violated satisfied", "undecided undecided"],
@@ -87,20 +86,20 @@ test.for(CASES)(
 );
 
 /** Leaves lr1 only a route to 172.16.0.0/24, where lr2 has its public addresses. */
-const routePublic: Change = (fixture) =>
+const routePublic: ChainedMutation = (fixture) =>
   setRoutes(fixture, "drop", { ip_prefix: "172.16.0.0/24", nexthop: "169.254.100.2" });
 const addFloatingIp =
-  (external_ip: string): Change =>
+  (external_ip: string): ChainedMutation =>
   (fixture) =>
     routePublic(fixture)
       .add("az2.nb", "NAT", { _uuid: "nat", type: "dnat_and_snat", external_ip, logical_ip: "10.0.2.10" })
       .set("az2.nb", "Logical_Router", "lr2", { nat: ["nat"] });
-const addVip: Change = (fixture) =>
+const addVip: ChainedMutation = (fixture) =>
   routePublic(fixture)
     .add("az2.nb", "Load_Balancer", { name: "lb", vips: { "172.16.0.1:2222": "10.0.2.10:22,10.0.2.11:22" } })
     .set("az2.nb", "Logical_Router", "lr2", { load_balancer: ["lb"] });
 /** Adds a router behind lr2 whose network has the same prefix as that of lr2. */
-const addTwin: Change = (fixture) =>
+const addTwin: ChainedMutation = (fixture) =>
   fixture
     .add(
       "az2.nb",
@@ -118,13 +117,13 @@ const addTwin: Change = (fixture) =>
     .add("az2.nb", "Logical_Switch", { name: "ls3", ports: ["ls3-twin"] })
     .add("az2.nb", "Logical_Router", { name: "twin", ports: ["up", "twin-ls3"] })
     .set("az2.nb", "Logical_Router", "lr2", { ports: ["lr2-ts1", "lr2-ls1", "down"] });
-const addDeadEcmpRoute: Change = (fixture) =>
+const addDeadEcmpRoute: ChainedMutation = (fixture) =>
   setRoutes(
     fixture,
     "drop",
     ...[2, 9].map((n) => ({ ip_prefix: "10.0.2.0/24", nexthop: `169.254.100.${n}` })),
   );
-const routeOnlyIpv6: Change = (fixture) => {
+const routeOnlyIpv6: ChainedMutation = (fixture) => {
   for (const n of [1, 2] as const)
     fixture
       .set(`az${n}.nb`, "Logical_Router_Port", `lr${n}-ls1`, {
@@ -139,7 +138,7 @@ const routeOnlyIpv6: Change = (fixture) => {
   return setRoutes(fixture, "drop", { ip_prefix: "fd02::/64", nexthop: "fd00::2" });
 };
 
-test.for<[string, string, Change, object]>([
+test.for<[string, string, ChainedMutation, object]>([
   ["a host with a floating IP", "violated", addFloatingIp("172.16.0.1"), { to_prefix: "10.0.2.10" }],
   ["its neighbor", "satisfied", addFloatingIp("172.16.0.1"), { to_prefix: "10.0.2.11" }],
   ["a floating IP on the transit subnet", "violated", addFloatingIp("169.254.100.2"), {}],
@@ -200,11 +199,11 @@ test.for<[object, string]>([
   },
 );
 
-test.for<[string, string, Change]>([
+test.for<[string, string, ChainedMutation]>([
   ["is advertised", "violated", keep],
   ["is not advertised", "satisfied", (fixture) => fixture.drop("ic.sb", "Route", "az2")],
 ])("with a blocked uplink that %s, a reachable assertion is %s", ([, state, change]) => {
-  const addUplink: Change = (fixture) =>
+  const addUplink: ChainedMutation = (fixture) =>
     addRoutedNetworks(fixture, ["10.5.0.0/24"])
       .add("az2.nb", "Logical_Switch_Port", { name: "localnet", type: "localnet" })
       .set("az2.nb", "Logical_Switch", "ls2", { ports: ["ls2-lr2", "vm2", "localnet"] });
@@ -219,7 +218,7 @@ test("an assertion about a zone that cannot be read is unknown", () => {
 });
 
 test("a change is refused only for a new violation", async () => {
-  const listCodes = async (before: Change, after: Change) => {
+  const listCodes = async (before: ChainedMutation, after: ChainedMutation) => {
     const state = build(before, {});
     const { errors } = await planChange(state, { edits: listEditsBetween(state, build(after, {})) });
     return errors.map(({ code }) => code);

@@ -2,12 +2,13 @@
 import { expect, test } from "vitest";
 import { evaluateAssertions } from "#analysis/reachability/assertions/assertions";
 import { DeploymentState } from "#deployment/state/deployment-state";
+import type { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
+import { addNat } from "#test/harness/analysis/fixture-mutations";
 import { addAssertion } from "../doctor/cases/ports.ts";
-import type { DeploymentFixture } from "../doctor/deployment-fixture.ts";
 import { setRoutes } from "../reachability/fixtures.ts";
 import { createDeploymentWithVms, secureVmPorts } from "../trace/fixtures.ts";
 
-type Change = (fixture: DeploymentFixture) => unknown;
 /** A rule. Each has a higher priority than those after it. */
 type Rule = readonly [action: string, match: string, columns?: object];
 
@@ -38,20 +39,20 @@ function addRules(
 }
 
 const policies =
-  (n: 1 | 2, ...rules: Rule[]): Change =>
+  (n: 1 | 2, ...rules: Rule[]): FixtureMutation =>
   (fixture) =>
     fixture.set(`az${n}.nb`, "Logical_Router", `lr${n}`, {
       policies: addRules(fixture, n, "Logical_Router_Policy", "policy", rules),
     });
 
 const acls =
-  (n: 1 | 2, ...rules: Rule[]): Change =>
+  (n: 1 | 2, ...rules: Rule[]): FixtureMutation =>
   (fixture) =>
     fixture.set(`az${n}.nb`, "Logical_Switch", `ls${n}`, { acls: addRules(fixture, n, "ACL", "acl", rules) });
 
 /** Adds the port group `web` with the VM of a zone, and an ACL above those of the switch. */
 const allowInGroup =
-  (n: 1 | 2, match: string): Change =>
+  (n: 1 | 2, match: string): FixtureMutation =>
   (fixture) =>
     fixture.add(`az${n}.nb`, "Port_Group", {
       name: "web",
@@ -60,38 +61,31 @@ const allowInGroup =
     });
 
 /** Leaves lr1 only a route to 172.16.0.0/24, where lr2 has its public addresses. */
-const routePublic: Change = (fixture) =>
+const routePublic: FixtureMutation = (fixture) =>
   setRoutes(fixture, "drop", { ip_prefix: "172.16.0.0/24", nexthop: "169.254.100.2" });
 
 const loadBalancers =
-  (...rows: object[]): Change =>
+  (...rows: object[]): FixtureMutation =>
   (fixture) =>
     fixture
       .add("az2.nb", "Load_Balancer", ...rows.map((row, i) => ({ name: `lb${i}`, ...row })))
       .set("az2.nb", "Logical_Router", "lr2", { load_balancer: rows.map((_, i) => `lb${i}`) });
-
-const nat =
-  (n: 1 | 2, ...rows: object[]): Change =>
-  (fixture) =>
-    fixture
-      .add(`az${n}.nb`, "NAT", ...rows.map((row, i) => ({ _uuid: `nat${i}`, ...row })))
-      .set(`az${n}.nb`, "Logical_Router", `lr${n}`, { nat: rows.map((_, i) => `nat${i}`) });
 
 const FLOATING_IP = { type: "dnat_and_snat", external_ip: "172.16.0.1", logical_ip: "10.0.2.10" };
 const TEMPLATE = { vips: { "^VIP:80": "^BACKENDS" }, options: { template: "true" } };
 const SCTP = { vips: { "172.16.0.1:9": "10.0.2.10:9" }, protocol: "sctp" };
 
 /** Sends the traffic for az2 to a next hop that no port has. */
-const misroute: Change = (fixture) =>
+const misroute: FixtureMutation = (fixture) =>
   setRoutes(secureVmPorts(fixture), "drop", { ip_prefix: "0.0.0.0/0", nexthop: "10.0.1.99" });
-const dropRoute: Change = (fixture) => setRoutes(fixture, "drop");
-const unbindGateway: Change = (fixture) =>
+const dropRoute: FixtureMutation = (fixture) => setRoutes(fixture, "drop");
+const unbindGateway: FixtureMutation = (fixture) =>
   fixture.set("az1.sb", "Port_Binding", "ts1-az2", { chassis: null });
 /** Gives lr1 a network that is too large to trace address by address. */
-const addIpv6: Change = (fixture) =>
+const addIpv6: FixtureMutation = (fixture) =>
   fixture.set("az1.nb", "Logical_Router_Port", "lr1-ls1", { networks: ["10.0.1.1/24", "fd01::1/64"] });
 /** Gives lr2 a lower network, whose switch has the ACLs of ls2 but no port of a group. */
-const addSimilarNetwork: Change = (fixture) =>
+const addSimilarNetwork: FixtureMutation = (fixture) =>
   setRoutes(fixture, "drop", { ip_prefix: "10.0.0.0/16", nexthop: "169.254.100.2" })
     .add("az2.nb", "Logical_Router_Port", {
       name: "lr2-ls0",
@@ -112,13 +106,13 @@ const addSimilarNetwork: Change = (fixture) =>
     })
     .set("az2.nb", "Logical_Router", "lr2", { ports: ["lr2-ts1", "lr2-ls1", "lr2-ls0"] });
 /** Drops the lower half of the source network on the transit switch, in the stage that also crosses to az2. */
-const dropHalfOnTransit: Change = (fixture) =>
+const dropHalfOnTransit: FixtureMutation = (fixture) =>
   fixture.set("az1.nb", "Logical_Switch", "ts1", {
     acls: addRules(fixture, 1, "ACL", "transit", [["drop", "ip4.src == 10.0.1.0/25"]]),
   });
 /** Gives lr1 or ls1 a VIP with the address of vm2, and a backend in az1. */
 const hideHost =
-  (table: "Logical_Router" | "Logical_Switch"): Change =>
+  (table: "Logical_Router" | "Logical_Switch"): FixtureMutation =>
   (fixture) =>
     fixture
       .add("az1.nb", "Load_Balancer", { name: "shadow", vips: { "10.0.2.10:80": "10.0.1.20:80" } })
@@ -128,7 +122,7 @@ const AFTER_LB = { options: { "apply-after-lb": "true" } };
 const TO_AZ2 = { nexthops: ["169.254.100.2"] };
 
 /** Returns the state of the assertion from lr1 to lr2, and its reason. */
-function decide(changes: readonly Change[], assertion: object = {}, zones = 2): string {
+function decide(changes: readonly FixtureMutation[], assertion: object = {}, zones = 2): string {
   const fixture = createDeploymentWithVms();
   for (const change of changes) change(fixture);
   const { dumps } = addAssertion(fixture, { expect: "unreachable", ...assertion });
@@ -136,7 +130,7 @@ function decide(changes: readonly Change[], assertion: object = {}, zones = 2): 
   return `${result?.state}: ${result?.reason}`;
 }
 
-test.for<[string, RegExp, Change[], object?]>([
+test.for<[string, RegExp, FixtureMutation[], object?]>([
   ["a drop policy", /^satisfied/, [policies(2, DROP)]],
   [
     "a drop policy for an address set",
@@ -321,18 +315,18 @@ test.for<[string, RegExp, Change[], object?]>([
   [
     "two NAT rules for one address",
     /^unknown.*same priority/,
-    [routePublic, nat(2, { ...FLOATING_IP, logical_ip: "10.9.0.1" }, FLOATING_IP)],
+    [routePublic, addNat(2, { ...FLOATING_IP, logical_ip: "10.9.0.1" }, FLOATING_IP)],
   ],
   [
     "NAT for a source port",
     /^violated.*port 53 /,
-    [routePublic, nat(2, { ...FLOATING_IP, match: "udp.src == 53" })],
+    [routePublic, addNat(2, { ...FLOATING_IP, match: "udp.src == 53" })],
   ],
   [
     "a drop of the SNAT address",
     /^unknown.*SYN-ACK/,
     [
-      nat(1, { type: "snat", external_ip: "169.254.100.1", logical_ip: "10.0.1.0/24" }),
+      addNat(1, { type: "snat", external_ip: "169.254.100.1", logical_ip: "10.0.1.0/24" }),
       policies(2, ["drop", "ip4.src == 169.254.100.1"]),
     ],
   ],
@@ -340,16 +334,18 @@ test.for<[string, RegExp, Change[], object?]>([
     "a policy that returns the request, which SNAT lets pass on its second visit",
     /^unknown.*translates the packet and returns it/,
     [
-      nat(2, { type: "snat", external_ip: "172.16.0.9", logical_ip: "0.0.0.0/0" }),
+      addNat(2, { type: "snat", external_ip: "172.16.0.9", logical_ip: "0.0.0.0/0" }),
       policies(2, ["reroute", "ip4.src == 10.0.1.0/24", { nexthops: ["169.254.100.1"] }]),
     ],
   ],
-  ...(["Logical_Router", "Logical_Switch"] as const).map((table): [string, RegExp, Change[], object] => [
-    `a VIP of the source's ${table} that hides the host`,
-    /^unknown.*load balancer shadow.*SYN-ACK/,
-    [hideHost(table)],
-    HIDDEN_SERVICE,
-  ]),
+  ...(["Logical_Router", "Logical_Switch"] as const).map(
+    (table): [string, RegExp, FixtureMutation[], object] => [
+      `a VIP of the source's ${table} that hides the host`,
+      /^unknown.*load balancer shadow.*SYN-ACK/,
+      [hideHost(table)],
+      HIDDEN_SERVICE,
+    ],
+  ),
   [
     "a VIP that hides the host, and a drop",
     /^satisfied/,
@@ -359,7 +355,7 @@ test.for<[string, RegExp, Change[], object?]>([
   [
     "a DNAT address that hides the host",
     /^unknown.*NAT rule.*SYN-ACK/,
-    [nat(2, { type: "dnat", external_ip: "10.0.2.10", logical_ip: "10.9.0.1" })],
+    [addNat(2, { type: "dnat", external_ip: "10.0.2.10", logical_ip: "10.9.0.1" })],
     HIDDEN_SERVICE,
   ],
   [
@@ -370,7 +366,7 @@ test.for<[string, RegExp, Change[], object?]>([
   [
     "a floating IP whose host drops the request",
     /^satisfied/,
-    [routePublic, nat(2, FLOATING_IP), acls(2, DROP)],
+    [routePublic, addNat(2, FLOATING_IP), acls(2, DROP)],
   ],
 ])("isolation with %s is %s", ([, expected, changes, assertion]) => {
   expect(decide(changes, assertion)).toMatch(expected);
@@ -390,13 +386,13 @@ test.for<[string, 1 | 2, string, RegExp, object?]>([
   ["the destination, for another protocol", 2, "outport == @web && tcp", /^satisfied/, { protocol: "udp" }],
   ["another host", 2, "outport == @web", /^satisfied/, { to_prefix: "10.0.2.11" }],
 ])("decides a required path with a drop in a port group of %s", ([, n, match, expected, assertion]) => {
-  const dropInGroup: Change = (fixture) =>
+  const dropInGroup: FixtureMutation = (fixture) =>
     fixture.add(`az${n}.nb`, "Port_Group", {
       name: "web",
       ports: [`vm${n}`],
       acls: addRules(fixture, n, "ACL", "group", [["drop", match]]),
     });
-  const addHost: Change = (fixture) =>
+  const addHost: FixtureMutation = (fixture) =>
     fixture
       .add("az2.nb", "Logical_Switch_Port", { name: "vm3", addresses: ["aa:aa:aa:aa:02:11 10.0.2.11"] })
       .set("az2.nb", "Logical_Switch", "ls2", { ports: ["ls2-lr2", "vm2", "vm3"] });
@@ -405,21 +401,21 @@ test.for<[string, 1 | 2, string, RegExp, object?]>([
 
 /** Gives lr2 a route to its VM, next to the route that it has learned. */
 const routeToVm =
-  (ip_prefix: string): Change =>
+  (ip_prefix: string): FixtureMutation =>
   (fixture) =>
     fixture
       .add("az2.nb", "Logical_Router_Static_Route", { _uuid: "vm-route", ip_prefix, nexthop: "10.0.2.10" })
       .set("az2.nb", "Logical_Router", "lr2", { static_routes: ["vm-route", "10.0.1.1/24"] });
 
 test("a drop after DNAT does not prove isolation if a route delivers the untranslated address", () => {
-  const changes = [routePublic, nat(2, FLOATING_IP), policies(2, ["drop", "ip4.dst == 10.0.2.10"])];
+  const changes = [routePublic, addNat(2, FLOATING_IP), policies(2, ["drop", "ip4.dst == 10.0.2.10"])];
   const assertion = { to_prefix: "172.16.0.1" };
   expect(decide(changes, assertion)).toMatch(/^satisfied/);
   expect(decide([...changes, routeToVm("172.16.0.1")], assertion)).toMatch(/^unknown.*no connection/);
 });
 
 test("a required path is violated if the destination's own default route takes the reply", () => {
-  const addDefaultRoute: Change = (fixture) =>
+  const addDefaultRoute: FixtureMutation = (fixture) =>
     setRoutes(fixture, "keep", { ip_prefix: "0.0.0.0/0", nexthop: "10.0.1.10" });
   const assertion = { from_prefix: "11.0.0.7", expect: "reachable" };
   expect(decide([addDefaultRoute, routeToVm("0.0.0.0/0")], assertion)).toMatch(/^violated.*not behind az1/);

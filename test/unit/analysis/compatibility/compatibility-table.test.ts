@@ -10,12 +10,11 @@ import { planUpgrade } from "#analysis/compatibility/upgrade-plan";
 import { isDatabaseDump } from "#deployment/state/database-dump";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
 import { DeploymentState } from "#deployment/state/deployment-state";
+import { DeploymentFixture, STOPPED, UNRESPONSIVE } from "#test/harness/analysis/deployment-fixture";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
+import { buildFixture, forgetRoutes, runOvn, setZoneOptions } from "#test/harness/analysis/fixture-mutations";
 import { labelToUuid } from "#test/harness/memory/fixture-database";
 import { buildUnreachable } from "#test/unit/deployment/state/dump-fixtures";
-import type { FixtureMutation } from "../doctor/cases/mutations.ts";
-import { forgetRoutes, setZoneOptions } from "../doctor/cases/mutations.ts";
-import { DeploymentFixture, STOPPED, UNRESPONSIVE } from "../doctor/deployment-fixture.ts";
-import { buildFixture, runOvn } from "../fixes/fix-fixtures.ts";
 
 interface Assumptions extends Pick<CompatibilityContext, "listWrites"> {
   readonly icVersion?: string;
@@ -115,7 +114,7 @@ test.each([
 ])(
   "a zone on %s with a learned %s route, ic-route-learn-lb=%s and the upgrades %j has the harm %s",
   (release, origin, option, upgrades, harm) => {
-    const fixture = buildFixture(runOvn(release), setZoneOptions({ "ic-route-learn-lb": option }));
+    const fixture = buildFixture(runOvn(release), setZoneOptions(1, { "ic-route-learn-lb": option }));
     const { dumps } = fixture.set("ic.sb", "Route", "az2", { origin });
     expect(findConflict("load-balancer-routes", dumps, { upgrades })?.harm).toBe(harm);
   },

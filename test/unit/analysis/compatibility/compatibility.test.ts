@@ -8,8 +8,8 @@ import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { planChange } from "#operations/pipeline/plan/plan-change";
+import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 import { limitKeysAfterUpgrade, loseLearnedRoutes } from "../doctor/cases/releases.ts";
-import { DeploymentFixture } from "../doctor/deployment-fixture.ts";
 
 const runOvn = (az1: string, az2: string) =>
   new DeploymentFixture().runOvnController("az1", az1).runOvnController("az2", az2);

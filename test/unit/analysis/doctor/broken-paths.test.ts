@@ -5,32 +5,31 @@ import { applyMutes, DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { FAULT_CATALOG } from "#analysis/faults/catalog";
 import { computeStatus } from "#analysis/status/status";
 import { DeploymentState } from "#deployment/state/deployment-state";
+import { STOPPED, UNRESPONSIVE } from "#test/harness/analysis/deployment-fixture";
+import type { ChainedMutation } from "#test/harness/analysis/fixture-mutations";
 import { buildUnreachable } from "#test/unit/deployment/state/dump-fixtures";
 import { addAcl, addPolicy, LEARNED_ROUTE, setRoutes } from "../reachability/fixtures.ts";
 import { createDeploymentWithVms } from "../trace/fixtures.ts";
-import type { DeploymentFixture } from "./deployment-fixture.ts";
-import { STOPPED, UNRESPONSIVE } from "./deployment-fixture.ts";
 
-type Mutation = (fixture: DeploymentFixture) => DeploymentFixture;
+const buildDeployment = (mutate: ChainedMutation) =>
+  new DeploymentState(mutate(createDeploymentWithVms()).dumps);
+const diagnose = (mutate: ChainedMutation) => runChecks(buildDeployment(mutate), DOCTOR_CHECKS);
 
-const buildDeployment = (mutate: Mutation) => new DeploymentState(mutate(createDeploymentWithVms()).dumps);
-const diagnose = (mutate: Mutation) => runChecks(buildDeployment(mutate), DOCTOR_CHECKS);
-
-const takeBfdDown: Mutation = (fixture) =>
+const takeBfdDown: ChainedMutation = (fixture) =>
   fixture
     .add("az1.nb", "BFD", { _uuid: "bfd", logical_port: "lr1-ts1", dst_ip: "169.254.100.2", status: "down" })
     .set("az1.nb", "Logical_Router_Static_Route", LEARNED_ROUTE, { bfd: "bfd" });
 
-const disableTransitPort: Mutation = (fixture) =>
+const disableTransitPort: ChainedMutation = (fixture) =>
   fixture.set("az1.nb", "Logical_Router_Port", "lr1-ts1", { enabled: false });
 
-const useIpv6Tunnel: Mutation = (fixture) => {
+const useIpv6Tunnel: ChainedMutation = (fixture) => {
   for (const database of ["az1.sb", "az2.sb", "ic.sb"] as const)
     fixture.set(database, "Encap", "gw2", { ip: "2001:db8::2" });
   return fixture;
 };
 
-const addDeadRoute: Mutation = (fixture) =>
+const addDeadRoute: ChainedMutation = (fixture) =>
   setRoutes(fixture, "keep", { ip_prefix: "10.9.0.0/24", nexthop: "169.254.100.9" }).set(
     "az1.nb",
     "Logical_Router_Port",
@@ -38,10 +37,10 @@ const addDeadRoute: Mutation = (fixture) =>
     { options: { "ic-route-deny-adv": "10.9.0.0/24" } },
   );
 
-const stopGateway: Mutation = (fixture) =>
+const stopGateway: ChainedMutation = (fixture) =>
   fixture.setLiveness("az1", { gateways: [{ name: "gw1", liveness: UNRESPONSIVE }] });
 
-test.each<[string, string[], Mutation]>([
+test.each<[string, string[], ChainedMutation]>([
   ["no fault", [], (fixture) => fixture],
   ["an ACL that blocks a path", [], (fixture) => addAcl(fixture, "ip4")],
   ["a learned route whose BFD session is down", ["error broken-path"], takeBfdDown],

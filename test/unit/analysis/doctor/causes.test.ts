@@ -11,25 +11,24 @@ import { computeStatus } from "#analysis/status/status";
 import type { ComponentLiveness } from "#core/connection/component-liveness";
 import { selectDomains } from "#deployment/scope/select-domains";
 import { DeploymentState } from "#deployment/state/deployment-state";
+import type { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
+import { STOPPED, UNRESPONSIVE, WORKING } from "#test/harness/analysis/deployment-fixture";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import { addChassis, setEncapType } from "#test/unit/deployment/gateway-mutations";
-import type { DeploymentFixture } from "./deployment-fixture.ts";
-import { STOPPED, UNRESPONSIVE, WORKING } from "./deployment-fixture.ts";
 import { buildTenantFixture, getTenantNames, releasePort } from "./tenant-fixture.ts";
 
 const ALL = [1, 2, 3, 4, 5, 6];
 const ON_GW3 = [5, 6];
 
-type Mutation = (fixture: DeploymentFixture) => unknown;
-
 const forTenants =
   (
     tenants: number[],
     mutate: (fixture: DeploymentFixture, names: ReturnType<typeof getTenantNames>) => unknown,
-  ): Mutation =>
+  ): FixtureMutation =>
   (fixture) =>
     tenants.map((tenant) => mutate(fixture, getTenantNames(tenant, 1)));
 const release =
-  (tenants: number[]): Mutation =>
+  (tenants: number[]): FixtureMutation =>
   (fixture) =>
     tenants.map((tenant) => releasePort(fixture, tenant));
 const disable = (tenants: number[]) =>
@@ -37,30 +36,30 @@ const disable = (tenants: number[]) =>
     fixture.set("az1.nb", "Logical_Router_Port", port, { enabled: false }),
   );
 const stopGateways =
-  (...names: string[]): Mutation =>
+  (...names: string[]): FixtureMutation =>
   (fixture) =>
     fixture.setLiveness("az1", { gateways: names.map((name) => ({ name, liveness: UNRESPONSIVE })) });
 const unregister =
-  (name: string): Mutation =>
+  (name: string): FixtureMutation =>
   (fixture) => {
     fixture.drop("ic.sb", "Gateway", name).drop("ic.sb", "Encap", name);
     fixture.drop("az2.sb", "Chassis", name).drop("az2.sb", "Encap", name);
   };
 const deleteChassis =
-  (name: string): Mutation =>
+  (name: string): FixtureMutation =>
   (fixture) =>
     unregister(name)(fixture.drop("az1.sb", "Chassis", name).drop("az1.sb", "Encap", name));
-const loseGw3: Mutation = (fixture) => {
+const loseGw3: FixtureMutation = (fixture) => {
   unregister("gw3")(fixture);
   forTenants(ON_GW3, (target, { switchPort }) =>
     target.set("az2.sb", "Port_Binding", switchPort, { chassis: null }),
   )(fixture);
 };
-const demoteGw3: Mutation = (fixture) =>
+const demoteGw3: FixtureMutation = (fixture) =>
   fixture.set("az1.sb", "Chassis", "gw3", { other_config: { "is-interconn": "false" } });
-const stopController: Mutation = (fixture) => fixture.stopController("az1");
+const stopController: FixtureMutation = (fixture) => fixture.stopController("az1");
 const filterRoutes =
-  (options: object): Mutation =>
+  (options: object): FixtureMutation =>
   (fixture) => {
     fixture.set("az1.nb", "NB_Global", "az1", { options }).drop("az1.nb", "Logical_Router_Static_Route");
     forTenants(ALL, (target, { router }) =>
@@ -80,7 +79,7 @@ const requirePaths = forTenants(ALL, (fixture, { transit, router }) => {
 });
 
 /** Builds the deployment with the databases of `zones`. The other zones are peers. */
-function build(mutations: Mutation[], zones = ["az1", "az2"]): DeploymentState {
+function build(mutations: FixtureMutation[], zones = ["az1", "az2"]): DeploymentState {
   const fixture = buildTenantFixture(ALL.length, ON_GW3);
   for (const mutate of mutations) mutate(fixture);
   const { liveness, ...dumps } = fixture.dumps;
@@ -91,7 +90,7 @@ function build(mutations: Mutation[], zones = ["az1", "az2"]): DeploymentState {
 const listFaults = (deployment: DeploymentState) =>
   diagnoseDeployment(deployment).findings.filter(({ severity }) => severity !== "note");
 
-test.each<[string, Mutation[], string[], string]>([
+test.each<[string, FixtureMutation[], string[], string]>([
   ["no fault", [], [], "healthy"],
   ["no claim of any port", [release(ALL)], ["IC0404"], "failed"],
   ["no claim of any port of one gateway", [release(ON_GW3)], ["IC0404"], "failed"],
@@ -160,7 +159,7 @@ test.each([[["az1", "az2"]], [["az1"]], [["az2"]]])(
 
 test("a zone without a name and its suspended controller are one finding", () => {
   const controller = { ...UNRESPONSIVE, cause: "impaired" } as const;
-  const removeName: Mutation = (fixture) =>
+  const removeName: FixtureMutation = (fixture) =>
     fixture.set("az1.nb", "NB_Global", "az1", { name: "" }).setLiveness("az1", { controller });
   const codes = listFaults(build([removeName])).map(({ code }) => code);
   expect(codes).toContain("IC0201");
@@ -183,7 +182,7 @@ const misspellGateway = forTenants([2], (fixture, { port }) =>
   fixture.set("az1.nb", "Gateway_Chassis", port, { chassis_name: "gw11" }),
 );
 
-test.each<[string, Mutation[], string]>([
+test.each<[string, FixtureMutation[], string]>([
   ["a misspelled gateway", [release([2]), misspellGateway], "unknown"],
   ["no claim of any port", [release(ALL)], "unknown"],
   ["a disabled port", [disable([2])], "healthy"],
@@ -194,7 +193,7 @@ test.each<[string, Mutation[], string]>([
 });
 
 test("a deleted gateway fails its zone if its tenants share a hub router", () => {
-  const joinAtHub: Mutation = (fixture) =>
+  const joinAtHub: FixtureMutation = (fixture) =>
     fixture
       .set("az2.nb", "Logical_Router", "t6-lr2", { ports: ["t6-lr2-ls1"] })
       .set("az2.nb", "Logical_Router", "t5-lr2", { ports: ["t5-lr2-ts5", "t5-lr2-ls1", "t6-lr2-ts6"] });
@@ -206,7 +205,7 @@ test("a deleted gateway fails its zone if its tenants share a hub router", () =>
 });
 
 test("a peer has not failed if only one tenant's port names an unregistered gateway", () => {
-  const useHypervisor: Mutation = (fixture) =>
+  const useHypervisor: FixtureMutation = (fixture) =>
     fixture
       .set("ic.sb", "Port_Binding", "ts2-az1", { gateway: "hv1" })
       .set("az2.sb", "Port_Binding", "ts2-az1", { chassis: null });
@@ -320,7 +319,7 @@ test.each<[string, ComponentLiveness[], string[]]>([
   ["two gateways that were not probed", [UNTESTED, UNTESTED], ["grep", "start_controller", "bfd/show"]],
   ["one gateway that responds", [WORKING], ["grep", "start_controller", "lrp-set-gateway-chassis"]],
 ])("suggests BFD for an unclaimed port only if it can be the cause: %s", (_, states, commands) => {
-  const assignGateways: Mutation = (fixture) => {
+  const assignGateways: FixtureMutation = (fixture) => {
     const { port } = getTenantNames(1, 1);
     const gateways = states.map((liveness, i) => ({ name: i === 0 ? "gw1" : "gw3", liveness }));
     fixture.setLiveness("az1", { gateways });

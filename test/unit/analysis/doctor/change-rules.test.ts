@@ -4,24 +4,22 @@ import { diagnoseChange, getCheck } from "#analysis/doctor/index";
 import type { SimulatedChange } from "#analysis/fixes/simulated-change";
 import { describeAssertionResult, evaluateAssertions } from "#analysis/reachability/index";
 import type { ForwardingEntry } from "#core/sync/impact/forwarding-state";
+import type { DeploymentFixture as Fixture } from "#test/harness/analysis/deployment-fixture";
+import {
+  addPolicies,
+  addRoutes,
+  combine,
+  route,
+  setRouterPort,
+  setZoneOptions,
+} from "#test/harness/analysis/fixture-mutations";
 import { drain } from "#test/unit/deployment/gateway-mutations";
 import { addVms } from "../trace/fixtures.ts";
 import { aggregateInAz2 } from "./cases/aggregates.ts";
 import { nbUuid } from "./cases/mutations.ts";
 import { addAssertion } from "./cases/ports.ts";
 import type { Scenario } from "./check-tables.ts";
-import {
-  addNat,
-  addRoutes,
-  addToRouter,
-  asPeer,
-  buildState,
-  mutate,
-  route,
-  setOptions,
-  setPort,
-} from "./check-tables.ts";
-import type { DeploymentFixture as Fixture } from "./deployment-fixture.ts";
+import { addNatAddresses, asPeer, buildState } from "./check-tables.ts";
 
 interface ChangeInput {
   readonly before?: Scenario;
@@ -60,31 +58,29 @@ const NAT = {
   ...OF_ROUTER,
   kind: "nat",
   name: "snat",
-  uuid: nbUuid("NAT", "row0"),
+  uuid: nbUuid("NAT", "lr1-nat0"),
   location: "lr1-ls1",
 } as const;
 const TRANSIT_NAT = { ...NAT, transitSwitch: "ts1" };
-const withNat = (f: Fixture) => addNat(f, 1, "snat", "192.0.2.5");
+const withNat = addNatAddresses(1, "snat", "192.0.2.5");
 
 const routeEntry = (i: number): ForwardingEntry => ({
   ...OF_ROUTER,
   kind: "static-route",
   name: "10.8.0.0/16",
-  uuid: nbUuid("Logical_Router_Static_Route", `row${i}`),
+  uuid: nbUuid("Logical_Router_Static_Route", `lr1-static_routes${i}`),
   transitSwitch: "ts1",
 });
-const withRoutes = (f: Fixture) =>
-  addRoutes(f, 1, route("10.8.0.0/16", "169.254.100.2"), route("10.8.0.0/16", "169.254.100.3"));
+const withRoutes = addRoutes(1, route("10.8.0.0/16", "169.254.100.2"), route("10.8.0.0/16", "169.254.100.3"));
 
 const GATEWAY = { zone: "az1", kind: "gateway", name: "lr1-ts1", location: "gw1" } as const;
-const withDrain = (f: Fixture) => mutate(f, drain("gw1"));
+const withDrain = combine(drain("gw1"));
 
-const withPolicy = (match: string) => (f: Fixture) =>
-  addToRouter(f, 1, "Logical_Router_Policy", { match, action: "drop" });
+const withPolicy = (match: string) => addPolicies(1, { priority: 0, match, action: "drop" });
 const BAD_MATCH = "ip4.src == $missing";
 
 const withOldOvn = (f: Fixture) => f.runOvnController("az1", "23.03.1");
-const withBug = (f: Fixture) => setOptions(withOldOvn(f), 1, { "ic-route-blacklist": "fd00::/64" });
+const withBug = combine(withOldOvn, setZoneOptions(1, { "ic-route-blacklist": "fd00::/64" }));
 
 test.each<[string, string, ChangeInput, string[]]>([
   [
@@ -189,9 +185,8 @@ test.each<[string, Scenario, Scenario, string | null]>([
   expect(getCheck("IC0651").inChange?.excuse?.({ id: "", text }, change)).toBe(verdict);
 });
 
-const disablePort = (f: Fixture) => setPort(f, "lr1-ts1", { enabled: false });
-const withOverlap = (f: Fixture) =>
-  setPort(f, "lr1-ts1", { networks: ["169.254.100.1/24", "10.0.1.200/29"] });
+const disablePort = setRouterPort(1, "lr1-ts1", { enabled: false });
+const withOverlap = setRouterPort(1, "lr1-ts1", { networks: ["169.254.100.1/24", "10.0.1.200/29"] });
 
 test.each<[string, ChangeInput, string[], { errors: string[]; warnings: string[] }]>([
   ["a new error", { after: disablePort }, [], { errors: ["IC0412"], warnings: [] }],
@@ -204,13 +199,13 @@ test.each<[string, ChangeInput, string[], { errors: string[]; warnings: string[]
   ],
   [
     "a new warning",
-    { after: (f) => setPort(f, "lr1-ts1", { options: { "ic-route-deny-learn": "172.16.1.0/12" } }) },
+    { after: setRouterPort(1, "lr1-ts1", { options: { "ic-route-deny-learn": "172.16.1.0/12" } }) },
     [],
     { errors: [], warnings: ["IC0507"] },
   ],
   [
     "a new invalid value",
-    { after: (f) => setOptions(f, 1, { "ic-max-routes": "many" }) },
+    { after: setZoneOptions(1, { "ic-max-routes": "many" }) },
     [],
     { errors: ["IC0506"], warnings: [] },
   ],

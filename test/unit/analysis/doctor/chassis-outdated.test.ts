@@ -2,9 +2,9 @@ import { expect, test } from "vitest";
 import { chassisOutdated } from "#analysis/doctor/checks/registry";
 import { runChecks } from "#analysis/doctor/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
+import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 import { addChassis } from "#test/unit/deployment/gateway-mutations";
 import { announceFeatures } from "./cases/releases.ts";
-import { DeploymentFixture } from "./deployment-fixture.ts";
 import { PlatformFixture } from "./platform-fixtures.ts";
 
 const listFindings = ({ dumps }: DeploymentFixture) =>

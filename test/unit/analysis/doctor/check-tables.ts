@@ -6,10 +6,12 @@ import type { CheckCode } from "#analysis/doctor/model/check";
 import { isDeploymentCheck } from "#analysis/doctor/model/check";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
 import { DeploymentState } from "#deployment/state/deployment-state";
+import type { Row } from "#test/harness/analysis/deployment-fixture";
+import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
+import type { Zone } from "#test/harness/analysis/fixture-mutations";
+import { addLoadBalancers, addNat, nat, route } from "#test/harness/analysis/fixture-mutations";
 import { labelToUuid } from "#test/harness/memory/fixture-database";
-import { DeploymentFixture } from "./deployment-fixture.ts";
-
-export type Row = Readonly<Record<string, unknown>>;
+import { formatFix } from "../fixes/fix-fixtures.ts";
 
 /** Changes the healthy deployment. */
 export type Scenario = (fixture: DeploymentFixture) => DeploymentFixture | DeploymentDumps;
@@ -49,9 +51,7 @@ export function itSuggests(code: CheckCode, cases: readonly Case[]): void {
   for (const [input, scenario, ...expected] of cases)
     test(`${code} suggests ${expected.length === 0 ? "no" : "a"} command for ${input}`, () => {
       const [finding] = listRawFindings(code, scenario);
-      expect(
-        finding?.fix.map(({ argv, condition }) => argv.join(" ") + (condition ? ` if ${condition}` : "")),
-      ).toEqual(
+      expect(finding?.fix.map(formatFix)).toEqual(
         expected.map((end) =>
           expect.stringMatching(
             typeof end === "string" ? `${end.replace(/[$()*+.?[\\\]^{|}]/g, "\\$&")}$` : end,
@@ -66,84 +66,18 @@ export function asPeer({ dumps }: DeploymentFixture): DeploymentDumps {
   return { ...dumps, zones: dumps.zones.slice(0, 1) };
 }
 
-export function setOptions(fixture: DeploymentFixture, n: 1 | 2, options: Row): DeploymentFixture {
-  return fixture.set(`az${n}.nb`, "NB_Global", `az${n}`, { options });
-}
-
-export function setNorthd(fixture: DeploymentFixture, release: string): DeploymentFixture {
-  return setOptions(fixture, 1, { northd_internal_version: `${release}-20.37.0-80.1` });
-}
-
-export function setRouter(fixture: DeploymentFixture, n: 1 | 2, columns: Row): DeploymentFixture {
-  return fixture.set(`az${n}.nb`, "Logical_Router", `lr${n}`, columns);
-}
-
-/** Sets columns of a port of lr1 or lr2. */
-export function setPort(fixture: DeploymentFixture, name: string, columns: Row): DeploymentFixture {
-  return fixture.set(name.startsWith("lr1") ? "az1.nb" : "az2.nb", "Logical_Router_Port", name, columns);
-}
-
-const CHILD_COLUMNS = {
-  Logical_Router_Policy: "policies",
-  Logical_Router_Static_Route: "static_routes",
-  Load_Balancer: "load_balancer",
-  NAT: "nat",
-};
-
-/** Gives lr1 or lr2 the rows `row0`, `row1` and so on. The router keeps its learned route and its discard route. */
-export function addToRouter(
-  fixture: DeploymentFixture,
-  n: 1 | 2,
-  table: keyof typeof CHILD_COLUMNS,
-  ...columns: readonly Row[]
-): DeploymentFixture {
-  const rows = columns.map((row, i) => ({ _uuid: `row${i}`, ...row }));
-  const kept = [`10.0.${3 - n}.1/24`, "discard"].filter((name) => fixture.has(`az${n}.nb`, table, name));
-  return setRouter(fixture.add(`az${n}.nb`, table, ...rows), n, {
-    [CHILD_COLUMNS[table]]: [...kept, ...rows.map(({ _uuid }) => _uuid)],
-  });
-}
-
-export function addRoutes(fixture: DeploymentFixture, n: 1 | 2, ...rows: readonly Row[]): DeploymentFixture {
-  return addToRouter(fixture, n, "Logical_Router_Static_Route", ...rows);
-}
-
-export function route(prefix: string, nexthop: string, more: Row = {}): Row {
-  return { ip_prefix: prefix, nexthop, ...more };
-}
-
 /** Returns lr1's copy of the route that `advertise` adds to az2. */
 export function learned(prefix: string, origin = "static", more: Row = {}): Row {
   const external_ids = { "ic-learned-route": labelToUuid("icSb", "Route", `az2 ${prefix}`) };
   return route(prefix, "169.254.100.2", { external_ids, options: { origin }, ...more });
 }
 
-/** Adds a static route of az1 or az2 to IC-SB. */
-export function advertise(fixture: DeploymentFixture, n: 1 | 2, prefix: string, more: Row = {}) {
-  return fixture.add("ic.sb", "Route", {
-    _uuid: `az${n} ${prefix}`,
-    transit_switch: "ts1",
-    availability_zone: `az${n}`,
-    origin: "static",
-    ...route(prefix, `169.254.100.${n}`, more),
-  });
-}
+export const addVips = (n: Zone, ...vips: readonly string[]) =>
+  addLoadBalancers(
+    n,
+    `lr${n}`,
+    ...vips.map((vip, i) => ({ name: `web${i}`, vips: { [vip]: `10.0.${n}.5:80` } })),
+  );
 
-export function addVips(fixture: DeploymentFixture, n: 1 | 2, ...vips: readonly string[]): DeploymentFixture {
-  const balancers = vips.map((vip, i) => ({ name: `web${i}`, vips: { [vip]: `10.0.${n}.5:80` } }));
-  return addToRouter(fixture, n, "Load_Balancer", ...balancers);
-}
-
-export function addNat(fixture: DeploymentFixture, n: 1 | 2, type: string, ...addresses: readonly string[]) {
-  const rules = addresses.map((external_ip) => ({ type, external_ip, logical_ip: `10.0.${n}.5` }));
-  return addToRouter(fixture, n, "NAT", ...rules);
-}
-
-/** Applies changes that return no fixture, such as those in gateway-mutations.ts. */
-export function mutate(
-  fixture: DeploymentFixture,
-  ...mutations: readonly ((fixture: DeploymentFixture) => unknown)[]
-): DeploymentFixture {
-  for (const mutation of mutations) mutation(fixture);
-  return fixture;
-}
+export const addNatAddresses = (n: Zone, type: string, ...addresses: readonly string[]) =>
+  addNat(n, ...addresses.map((address) => nat(type, address, `10.0.${n}.5`)));

@@ -12,13 +12,14 @@ import type { Fix } from "#core/util/problem";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { planChange } from "#operations/pipeline/index";
+import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
+import { buildFixture } from "#test/harness/analysis/fixture-mutations";
 import { expectJsonDefinition } from "#test/harness/json-output";
 import { ROOT } from "#test/harness/programs/ic-daemon";
 import { CASES } from "./cases/all.ts";
-import type { FixtureMutation } from "./cases/mutations.ts";
 import { listFindings } from "./cases/mutations.ts";
 import { addHosts } from "./cases/ports.ts";
-import { DeploymentFixture } from "./deployment-fixture.ts";
 import { addProbeRoutes, changesForwarding, listAdmittedRoutes } from "./fix-judges.ts";
 
 interface Diagnosis {
@@ -33,12 +34,6 @@ function diagnose(dumps: DeploymentDumps): Diagnosis {
 }
 
 const collectFindings = ({ dumps }: DeploymentFixture) => diagnose(dumps).findings;
-
-function buildFixture(mutate: FixtureMutation): DeploymentFixture {
-  const fixture = new DeploymentFixture();
-  mutate(fixture);
-  return fixture;
-}
 
 const diagnosesByMutation = new Map<FixtureMutation, Diagnosis>();
 

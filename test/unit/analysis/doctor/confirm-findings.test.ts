@@ -3,13 +3,13 @@ import { expect, test } from "vitest";
 import { confirmFindings, DOCTOR_CHECKS, FindingConfirmer } from "#analysis/doctor/index";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
 import { DeploymentState } from "#deployment/state/deployment-state";
+import { DeploymentFixture, STOPPED } from "#test/harness/analysis/deployment-fixture";
 import { labelToUuid } from "#test/harness/memory/fixture-database";
 import { HOUR_MS } from "#test/harness/wait";
 import { buildUnreachable } from "#test/unit/deployment/state/dump-fixtures";
 import { addRoutedNetworks, setRoutes } from "../reachability/fixtures.ts";
 import { createDeploymentWithVms } from "../trace/fixtures.ts";
 import { aggregateInAz2 } from "./cases/aggregates.ts";
-import { DeploymentFixture, STOPPED } from "./deployment-fixture.ts";
 
 /** Returns a fixture in which az1 has not yet advertised the networks 10.0.N.0/24. */
 function withPendingRoutes(...numbers: number[]): DeploymentFixture {

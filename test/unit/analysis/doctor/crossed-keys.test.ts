@@ -8,13 +8,14 @@ import { deriveStatus } from "#analysis/status/status";
 import { restrictToDomains } from "#deployment/scope/select-domains";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { planChange } from "#operations/pipeline/index";
+import type { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
+import { combine } from "#test/harness/analysis/fixture-mutations";
 import { labelToUuid } from "#test/harness/memory/fixture-database";
 import { buildUnreachable } from "#test/unit/deployment/state/dump-fixtures";
 import { listEditsBetween } from "#test/unit/operations/pipeline/state-edits";
 import { diagnoseDirectly, Follower, omitDatabases, TIMEOUT_MS } from "../monitoring/follower.ts";
 import { crossKeys, separatePortKeys, setSwitchKey, TS1_KEY, UNUSED_KEY } from "./cases/crossed-keys.ts";
-import type { FixtureMutation } from "./cases/mutations.ts";
-import type { DeploymentFixture } from "./deployment-fixture.ts";
 import { buildTenantFixture } from "./tenant-fixture.ts";
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ["performance"] }));
@@ -25,8 +26,7 @@ const TENANTS = 5;
 
 function build(...mutations: FixtureMutation[]): DeploymentState {
   const fixture = buildTenantFixture(TENANTS);
-  for (const mutate of mutations) mutate(fixture);
-  return new DeploymentState(fixture.dumps);
+  return new DeploymentState(combine(...mutations)(fixture).dumps);
 }
 
 function summarize(findings: readonly DoctorFinding[]): string[] {

@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
-import { DeploymentFixture } from "./deployment-fixture.ts";
+import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 
 const CHECKS = DOCTOR_CHECKS.filter(({ name }) => name === "datapath-keys-exhausted");
 

@@ -22,10 +22,17 @@ import { undoFix } from "#analysis/fixes/undo";
 import { analyzeReachability } from "#analysis/reachability/index";
 import { DENY_ADVERTISE_OPTION, DENY_LEARN_OPTION } from "#core/schema/keys/index";
 import type { Fix } from "#core/util/problem";
+import type { DeploymentFixture as Fixture } from "#test/harness/analysis/deployment-fixture";
+import {
+  advertise,
+  combine,
+  setRouter,
+  setRouterPort,
+  setZoneOptions,
+} from "#test/harness/analysis/fixture-mutations";
 import { addVms } from "../trace/fixtures.ts";
 import type { Scenario } from "./check-tables.ts";
-import { advertise, buildState, setOptions, setPort, setRouter } from "./check-tables.ts";
-import type { DeploymentFixture as Fixture } from "./deployment-fixture.ts";
+import { buildState } from "./check-tables.ts";
 
 const ROW = { database: "nb", table: "Logical_Router", uuid: "router", name: "lr1" } as const;
 const FINDING: DoctorFinding = {
@@ -145,7 +152,7 @@ test.each<[string, string, Scenario, unknown[]]>([
   [
     "ic-route-denylist",
     "ovn-ic-tools on OVN 23.03",
-    (f) => setOptions(f, 1, { northd_internal_version: "23.03.1" }),
+    setZoneOptions(1, { northd_internal_version: "23.03.1" }),
     [expect.stringContaining("is ovn-ic-tools or OVN 24.09 or later")],
   ],
 ])(
@@ -159,7 +166,7 @@ test.each<[string, string, Scenario, unknown[]]>([
 );
 
 test("a rejected route is an example only of the row and the option that reject it", () => {
-  const zone = getZone((f) => setPort(f, "lr1-ts1", { options: { "ic-route-deny-learn": "10.0.2.0/24" } }));
+  const zone = getZone(setRouterPort(1, "lr1-ts1", { options: { "ic-route-deny-learn": "10.0.2.0/24" } }));
   const { view } = zone;
   const port = view.nbIndexes.routerPortByName.get("lr1-ts1");
   const router = view.nb.Logical_Router.first();
@@ -180,23 +187,26 @@ test.each<[string, Scenario, number]>([
   ["ovn-ic-tools", (f) => f, 1],
   ["OVN 23.03, which learns it", (f) => f.runOvnController("az1", "23.03.1"), 0],
 ])("a VIP's route is rejected under %s only if the controller enforces that", (_, scenario, count) => {
-  const zone = getZone((f) => scenario(advertise(f, 2, "10.8.0.7/32", { origin: "loadbalancer" })));
+  const zone = getZone((f) => scenario(advertise(2, "10.8.0.7/32", { origin: "loadbalancer" })(f)));
   expect(
     dryRunZone(zone).rejections.filter(({ reason }) => reason === "load-balancer-not-allowed"),
   ).toHaveLength(count);
 });
 
 const addIpv6 = (f: Fixture) =>
-  [1, 2].reduce(
-    (next, n) => setPort(next, `lr${n}-ls1`, { networks: [`10.0.${n}.1/24`, `fd0${n}::1/64`] }),
+  ([1, 2] as const).reduce(
+    (next, n) => setRouterPort(n, `lr${n}-ls1`, { networks: [`10.0.${n}.1/24`, `fd0${n}::1/64`] })(next),
     addVms(f),
   );
 const separate = (f: Fixture) =>
   ([1, 2] as const).reduce(
     (next, n) =>
-      setRouter(setPort(next, `lr${n}-ts1`, { options: { "ic-route-deny-learn": "10.0.0.0/8" } }), n, {
-        static_routes: [],
-      }).drop(`az${n}.nb`, "Logical_Router_Static_Route"),
+      combine(
+        setRouterPort(n, `lr${n}-ts1`, { options: { "ic-route-deny-learn": "10.0.0.0/8" } }),
+        setRouter(n, {
+          static_routes: [],
+        }),
+      )(next).drop(`az${n}.nb`, "Logical_Router_Static_Route"),
     f,
   );
 

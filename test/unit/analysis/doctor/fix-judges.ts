@@ -8,7 +8,7 @@ import type { Fix } from "#core/util/problem";
 import { isDatabaseDump } from "#deployment/state/database-dump";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
 import { DeploymentState } from "#deployment/state/deployment-state";
-import type { DeploymentFixture } from "./deployment-fixture.ts";
+import type { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 
 /** Offers routes to az1 that the filters of the cases reject. */
 export function addProbeRoutes(fixture: DeploymentFixture): DeploymentFixture {

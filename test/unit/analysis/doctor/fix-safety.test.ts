@@ -13,10 +13,11 @@ import {
   setKey,
 } from "#analysis/fixes/nb-writes";
 import { DeploymentState } from "#deployment/state/deployment-state";
+import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
+import { setZoneOptions } from "#test/harness/analysis/fixture-mutations";
 import { labelToUuid } from "#test/harness/memory/fixture-database";
-import { setPortOptions, setZoneOptions } from "./cases/mutations.ts";
+import { setPortOptions } from "./cases/mutations.ts";
 import { addHosts } from "./cases/ports.ts";
-import { DeploymentFixture } from "./deployment-fixture.ts";
 import { addProbeRoutes, listAdmittedRoutes } from "./fix-judges.ts";
 
 const diagnose = ({ dumps }: DeploymentFixture) =>
@@ -28,7 +29,7 @@ const setDenyList = (value: string) =>
 const setGateway = nbCommand("lrp-set-gateway-chassis", ["lr1-ts1", "gw1"]);
 
 const buildFilteredZone = () =>
-  setZoneOptions({ "ic-route-blacklist": "172.16.0.0/12" })(
+  setZoneOptions(1, { "ic-route-blacklist": "172.16.0.0/12" })(
     setPortOptions({ "ic-route-deny-learn": "10.9.0.0/16" })(addProbeRoutes(new DeploymentFixture())),
   );
 
@@ -118,7 +119,9 @@ test("a misspelled tag rule gets the row, and an explanation of the tenant's own
 test("a learned route with override-connected has only the note about its duplicate prefix", () => {
   const options = { "override-connected": "true" };
   const route = { ip_prefix: "10.0.1.0/24", nexthop: "169.254.100.2" };
-  const fixture = setZoneOptions({ northd_internal_version: "26.09.0-21.13.0-90.0" })(new DeploymentFixture())
+  const fixture = setZoneOptions(1, { northd_internal_version: "26.09.0-21.13.0-90.0" })(
+    new DeploymentFixture(),
+  )
     .add("ic.sb", "Route", {
       _uuid: "wall",
       transit_switch: "ts1",

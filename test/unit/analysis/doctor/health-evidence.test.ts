@@ -3,19 +3,19 @@ import { expect, test } from "vitest";
 import { DOCTOR_CHECKS, FindingConfirmer, getCheck, runChecks } from "#analysis/doctor/index";
 import { computeStatus } from "#analysis/status/status";
 import { DeploymentState } from "#deployment/state/deployment-state";
+import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
+import { combine, forgetRoutes, setZoneOptions } from "#test/harness/analysis/fixture-mutations";
 import { followChange } from "#test/harness/analysis/loss-agreement";
 import { labelToUuid } from "#test/harness/memory/fixture-database";
 import { addChassis, assign } from "#test/unit/deployment/gateway-mutations";
 import { buildUnreachable } from "#test/unit/deployment/state/dump-fixtures";
-import type { FixtureMutation } from "./cases/mutations.ts";
-import { forgetRoutes, setPortOptions, setZoneOptions } from "./cases/mutations.ts";
+import { setPortOptions } from "./cases/mutations.ts";
 import { ZONE_CASES } from "./cases/zones.ts";
-import { DeploymentFixture } from "./deployment-fixture.ts";
 import { buildTenantFixture } from "./tenant-fixture.ts";
 
 function build(mutations: readonly FixtureMutation[], fixture = buildTenantFixture(1)): DeploymentState {
-  for (const mutate of mutations) mutate(fixture);
-  return new DeploymentState(fixture.dumps);
+  return new DeploymentState(combine(...mutations)(fixture).dumps);
 }
 
 const listSeverities = (deployment: DeploymentState, code: string) =>
@@ -59,7 +59,7 @@ const unregisterGateway: FixtureMutation = (fixture) =>
     .drop("az2.sb", "Chassis", "gw1")
     .drop("az2.sb", "Encap", "gw1");
 const learnOnlyIpv4 = setPortOptions({ "ic-route-filter-learn": "10.0.0.0/8" });
-const stopLearning = [setZoneOptions({ "ic-route-learn": undefined }), forgetRoutes];
+const stopLearning = [setZoneOptions(1, { "ic-route-learn": undefined }), forgetRoutes];
 const addFilteredNetwork: FixtureMutation = (fixture) =>
   fixture
     .set("az2.nb", "Logical_Router_Port", "lr2-ls1", { networks: ["10.0.2.1/24", "10.7.0.1/24"] })
@@ -103,7 +103,7 @@ test.each<[string, string, string[], FixtureMutation[]]>([
     "a drained zone without routes",
     "IC0656",
     [],
-    [...stopLearning, setZoneOptions({ "ovn-ic-drained": "true", "ic-route-adv": "false" })],
+    [...stopLearning, setZoneOptions(1, { "ovn-ic-drained": "true", "ic-route-adv": "false" })],
   ],
 ])("%s: %s reports %j", (_, code, severities, mutations) => {
   expect(listSeverities(build(mutations), code)).toEqual(severities);

@@ -2,8 +2,9 @@ import { expect, test } from "vitest";
 import { DOCTOR_CHECKS, formatIdentity, runChecks } from "#analysis/doctor/index";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
 import { DeploymentState } from "#deployment/state/deployment-state";
-import type { FixtureMutation } from "./cases/mutations.ts";
-import { DeploymentFixture } from "./deployment-fixture.ts";
+import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
+import { setRouter } from "#test/harness/analysis/fixture-mutations";
 
 function buildDumps(mutate: FixtureMutation): DeploymentDumps {
   const fixture = new DeploymentFixture();
@@ -16,11 +17,7 @@ function listIdentities(dumps: DeploymentDumps): string[] {
   return findings.map(({ id }) => id).sort();
 }
 
-const setRouterOption =
-  (option: string) =>
-  (value: string): FixtureMutation =>
-  (fixture) =>
-    fixture.set("az1.nb", "Logical_Router", "lr1", { options: { [option]: value } });
+const setRouterOption = (option: string) => (value: string) => setRouter(1, { options: { [option]: value } });
 
 test.each([
   ["IC0501", setRouterOption("ic-route-filter-adv"), "10.0.0.0/33", "10.0.0.0/34"],

@@ -3,13 +3,13 @@ import { expect, test } from "vitest";
 import { getCheck, identifyComponentFault, runChecks } from "#analysis/doctor/index";
 import { createAbsentDatabase } from "#deployment/state/database-dump";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
+import type { DeploymentFixture as Fixture } from "#test/harness/analysis/deployment-fixture";
+import { STOPPED, UNRESPONSIVE } from "#test/harness/analysis/deployment-fixture";
+import { advertise, combine, forgetRoutes, setRouterPort } from "#test/harness/analysis/fixture-mutations";
 import { addVms } from "../trace/fixtures.ts";
-import { forgetRoutes } from "./cases/mutations.ts";
 import { addAssertion } from "./cases/ports.ts";
 import type { Scenario } from "./check-tables.ts";
-import { advertise, asPeer, buildState, itReports, setPort } from "./check-tables.ts";
-import type { DeploymentFixture as Fixture } from "./deployment-fixture.ts";
-import { STOPPED, UNRESPONSIVE } from "./deployment-fixture.ts";
+import { asPeer, buildState, itReports } from "./check-tables.ts";
 
 const OFFLINE = { state: "unknown", text: "was not tested", hint: "connect", isOffline: true } as const;
 const TIMING = "; the files may have been copied at different times";
@@ -26,14 +26,14 @@ const run = (code: string, scenario: Scenario, baseline?: Scenario) =>
 itReports("IC0703", [
   [
     "a stale route in files as a warning",
-    (f) => advertise(fromFiles(f), 1, "10.8.0.0/16"),
+    combine(fromFiles, advertise(1, "10.8.0.0/16")),
     new RegExp(`^warning .*${TIMING}$`),
   ],
 ]);
 itReports("IC0412", [
   [
     "a disabled port in files as an error",
-    (f) => setPort(fromFiles(f), "lr1-ts1", { enabled: false }),
+    combine(fromFiles, setRouterPort(1, "lr1-ts1", { enabled: false })),
     /^error (?!.*the files)/,
   ],
 ]);
@@ -50,8 +50,11 @@ test("absent IC databases are not an outage", () => {
 });
 
 test("a filter that blocks a family remains a warning without the IC databases", () => {
-  const block = (f: Fixture) =>
-    setPort(forgetRoutes(addVms(f)), "lr1-ts1", { options: { "ic-route-filter-learn": "fd00::/8" } });
+  const block = combine(
+    addVms,
+    forgetRoutes,
+    setRouterPort(1, "lr1-ts1", { options: { "ic-route-filter-learn": "fd00::/8" } }),
+  );
   expect(run("IC0503", (f) => withoutIc(block(f))).findings).toMatchObject([{ severity: "warning" }]);
 });
 
@@ -95,9 +98,9 @@ const assertUnknown = (f: Fixture) => addAssertion(addVms(f), { to_prefix: "10.0
 const tagTenants = (f: Fixture, tags: readonly string[]) =>
   tags.reduce(
     (next, tag, i) =>
-      setPort(next, `lr${i + 1}-ts1`, {
+      setRouterPort(i === 0 ? 1 : 2, `lr${i + 1}-ts1`, {
         options: { "ic-route-tag": tag, "ic-route-learn-tag-rules": "allow:red,blue" },
-      }).set("ic.sb", "Route", `az${i + 1}`, { external_ids: { "ic-route-tag": tag } }),
+      })(next).set("ic.sb", "Route", `az${i + 1}`, { external_ids: { "ic-route-tag": tag } }),
     f,
   );
 

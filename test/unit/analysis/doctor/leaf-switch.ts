@@ -1,4 +1,4 @@
-import type { DeploymentFixture } from "./deployment-fixture.ts";
+import type { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 
 /**
  * Connects switch `leafN` of zone N to ts1 through the ports `upN` and `downN`. The switch has the VM `hostN`

@@ -3,9 +3,9 @@ import { expect, test } from "vitest";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { computeStatus } from "#analysis/status/status";
 import { DeploymentState } from "#deployment/state/deployment-state";
+import type { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 import { addRoutedNetworks } from "../reachability/fixtures.ts";
 import { createDeploymentWithVms } from "../trace/fixtures.ts";
-import type { DeploymentFixture } from "./deployment-fixture.ts";
 
 const SUBNET = "10.0.1.0/25";
 const advertise = (...prefixes: string[]) => addRoutedNetworks(createDeploymentWithVms(), prefixes);

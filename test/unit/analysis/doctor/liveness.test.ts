@@ -6,7 +6,7 @@ import { describeUntested } from "#commands/icctl/format/coverage";
 import { formatComponentTable } from "#commands/icctl/subcommands/status/components";
 import { PLAIN_PALETTE } from "#commands/shared/colors";
 import { DeploymentState } from "#deployment/state/deployment-state";
-import { DeploymentFixture, UNRESPONSIVE, WORKING } from "./deployment-fixture.ts";
+import { DeploymentFixture, UNRESPONSIVE, WORKING } from "#test/harness/analysis/deployment-fixture";
 
 const UNKNOWN = { state: "unknown", text: "was not tested", hint: "retry" } as const;
 const PASSIVE = { ...WORKING, state: "not-tested" } as const;

@@ -4,10 +4,10 @@ import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { analyzeReachability } from "#analysis/reachability/index";
 import { computeStatus } from "#analysis/status/status";
 import { DeploymentState } from "#deployment/state/deployment-state";
+import type { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import { addPolicy, LEARNED_ROUTE, setRoutes } from "../reachability/fixtures.ts";
 import { createDeploymentWithVms, secureVmPorts } from "../trace/fixtures.ts";
-import type { FixtureMutation } from "./cases/mutations.ts";
-import type { DeploymentFixture } from "./deployment-fixture.ts";
 
 const MISSING = "169.254.100.9";
 const AZ2_NETWORK = "10.0.2.0/24";

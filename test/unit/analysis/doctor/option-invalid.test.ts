@@ -3,18 +3,18 @@ import { optionInvalid } from "#analysis/doctor/checks/filters/option-invalid";
 import { runChecks } from "#analysis/doctor/index";
 import { IC_OPTIONS } from "#core/schema/keys/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
-import { setPortOptions, setZoneOptions } from "./cases/mutations.ts";
-import { DeploymentFixture } from "./deployment-fixture.ts";
+import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
+import { setRouter, setZoneOptions } from "#test/harness/analysis/fixture-mutations";
+import { setPortOptions } from "./cases/mutations.ts";
 
 type Options = Record<string, string>;
 
-const setRouterOptions = (options: Options) => (fixture: DeploymentFixture) =>
-  fixture.set("az1.nb", "Logical_Router", "lr1", { options });
+const setRouterOptions = (options: Options) => setRouter(1, { options });
 
 const OPTIONS = [...IC_OPTIONS].map(([name, declaration]) => ({ name, ...declaration }));
 
 describe.each([
-  ["NB_Global", setZoneOptions],
+  ["NB_Global", (options: Options) => setZoneOptions(1, options)],
   ["Logical_Router", setRouterOptions],
   ["Logical_Router_Port", setPortOptions],
 ])("options of %s", (table, setOptions) => {

@@ -8,10 +8,11 @@ import { denyRouteFixes } from "#analysis/fixes/fixes";
 import { formatRouteVerdict } from "#commands/icctl/format/route-explanation";
 import { detectController } from "#deployment/state/controller-release";
 import { DeploymentState } from "#deployment/state/deployment-state";
+import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
+import { setZoneOptions } from "#test/harness/analysis/fixture-mutations";
 import { labelToUuid } from "#test/harness/memory/fixture-database";
 import { createDeploymentWithVms } from "../trace/fixtures.ts";
-import { nbUuid, setPortOptions, setZoneOptions } from "./cases/mutations.ts";
-import { DeploymentFixture } from "./deployment-fixture.ts";
+import { nbUuid, setPortOptions } from "./cases/mutations.ts";
 
 const buildOvnDeployment = (release: string) =>
   new DeploymentFixture().runOvnController("az1", release).runOvnController("az2", release);
@@ -33,9 +34,9 @@ test("detects the controller from its marker, and prefers a route that only OVN 
   const takenOver = new DeploymentFixture().set("ic.sb", "Route", "az1", {
     external_ids: { "lr-id": undefined },
   });
-  setZoneOptions({ northd_internal_version: "23.03.1-20.27.0-70.6" })(takenOver);
+  setZoneOptions(1, { northd_internal_version: "23.03.1-20.27.0-70.6" })(takenOver);
   expect(detect(takenOver)).toEqual({ kind: "ovn", release: "23.03.1" });
-  setZoneOptions({ northd_internal_version: "26.03.1-21.8.0-85.13" })(takenOver);
+  setZoneOptions(1, { northd_internal_version: "26.03.1-21.8.0-85.13" })(takenOver);
   expect(detect(takenOver)).toEqual({ kind: "ovn", release: null });
 });
 
@@ -228,7 +229,7 @@ test("does not suggest an option for load balancer VIPs that OVN 23.03 lacks", (
 
 test("a zone that does not learn routes lacks only the networks of other zones", () => {
   const fixture = new DeploymentFixture();
-  setZoneOptions({ "ic-route-learn": "false" })(fixture);
+  setZoneOptions(1, { "ic-route-learn": "false" })(fixture);
   expect(diagnose(fixture).find(({ code }) => code === "IC0601")?.text).toBe(
     "10.0.2.0/24 via 169.254.100.2 on ts1 is not learned by router lr1: ic-route-learn is not enabled, so router lr1 in az1 has no route to az2",
   );
@@ -236,7 +237,7 @@ test("a zone that does not learn routes lacks only the networks of other zones",
 
 test("explains that a drained zone is drained", () => {
   const fixture = new DeploymentFixture().drop("ic.sb", "Route", "az1");
-  setZoneOptions({ "ic-route-adv": "false", "ovn-ic-drained": "true" })(fixture);
+  setZoneOptions(1, { "ic-route-adv": "false", "ovn-ic-drained": "true" })(fixture);
   expect(explain(fixture, "10.0.1.0/24")).toContain("is not advertised by az1/lr1: zone az1 is drained.");
 });
 

@@ -1,12 +1,21 @@
 // Tests which planned changes OVN's controller would not make.
 import { expect, test } from "vitest";
 import { isOvnLeftover, omitOvnDifferences } from "#analysis/doctor/dry-run/ovn-differences";
+import type { DeploymentFixture as Fixture, Row } from "#test/harness/analysis/deployment-fixture";
+import {
+  addRoutes,
+  advertise,
+  combine,
+  route,
+  setRouter,
+  setSwitchPort,
+  setZoneOptions,
+} from "#test/harness/analysis/fixture-mutations";
 import { labelToUuid } from "#test/harness/memory/fixture-database";
 import { addTransitRouterPort, declarePort } from "#test/unit/deployment/gateway-mutations";
 import { nbUuid } from "./cases/mutations.ts";
-import type { Row, Scenario } from "./check-tables.ts";
-import { addRoutes, advertise, buildState, mutate, route, setOptions, setRouter } from "./check-tables.ts";
-import type { DeploymentFixture as Fixture } from "./deployment-fixture.ts";
+import type { Scenario } from "./check-tables.ts";
+import { buildState } from "./check-tables.ts";
 
 type Change = Parameters<typeof isOvnLeftover>[1];
 type Values = Record<string, string | number | Record<string, string>>;
@@ -43,10 +52,10 @@ function update(table: string, name: string, ...changed: string[]): Change {
 }
 
 const unchanged = (f: Fixture) => f;
-const denyIpv6 = (f: Fixture) => setOptions(f, 1, { "ic-route-blacklist": "10.9.0.0/16,fd00:9::/64" });
+const denyIpv6 = setZoneOptions(1, { "ic-route-blacklist": "10.9.0.0/16,fd00:9::/64" });
 const learnFrom = (zone: string) =>
   insert(NB_ROUTES, { external_ids: { "ic-learned-route": labelToUuid("icSb", "Route", zone) } });
-const advertiseRow = insert("Route", { external_ids: { "nb-id": nbUuid(NB_ROUTES, "row0") } });
+const advertiseRow = insert("Route", { external_ids: { "nb-id": nbUuid(NB_ROUTES, "lr1-static_routes0") } });
 const advertiseOnTs1 = (ip_prefix: string) =>
   insert("Route", {
     ip_prefix,
@@ -59,9 +68,9 @@ const addPort = (columns: Row) => (f: Fixture) =>
     .set("az1.nb", "Logical_Switch", "ts1", { ports: ["ts1-az1", "ts1-az2", "new"] });
 const REGISTER_PORT = insert("Port_Binding", {}, "new");
 const addSecondPort = (f: Fixture) =>
-  setRouter(addPort({ type: "router", options: { "router-port": "second" } })(f), 1, {
+  setRouter(1, {
     ports: ["lr1-ts1", "lr1-ls1", "second"],
-  })
+  })(addPort({ type: "router", options: { "router-port": "second" } })(f))
     .add("az1.nb", "Logical_Router_Port", {
       name: "second",
       mac: "aa:aa:aa:aa:aa:09",
@@ -77,7 +86,7 @@ const addSecondPort = (f: Fixture) =>
     });
 const FORGET_ROUTE = remove(NB_ROUTES, "10.0.2.1/24");
 const setSource = (columns: Row) => (f: Fixture) => f.set("ic.sb", "Route", "az2", columns);
-const disableRouter = (f: Fixture) => setRouter(f, 1, { enabled: false });
+const disableRouter = setRouter(1, { enabled: false });
 
 const REQUEST = {
   ip: "10.0.1.5",
@@ -97,7 +106,7 @@ const addRequest =
       ...columns,
     });
 const declareRouterPort = (chassis: string) => (f: Fixture) =>
-  mutate(f, addTransitRouterPort).set("ic.nb", "Transit_Router_Port", "tr1-a", { chassis });
+  combine(addTransitRouterPort)(f).set("ic.nb", "Transit_Router_Port", "tr1-a", { chassis });
 const CREATE_ROUTER_PORT = insert("Logical_Router_Port", {}, "tr1-a");
 const CREATE_SWITCH_PORT = insert("Logical_Switch_Port", {}, "ts1-az1");
 const byPortReconciler = (change: Change) => ({ ...change, why: "transit-router-ports: changed" });
@@ -168,14 +177,14 @@ test.each<[string, "makes" | "omits", string, Change, (fixture: Fixture) => Fixt
     "omits",
     "the advertisement of a discard route",
     advertiseRow,
-    (f) => addRoutes(f, 1, route("10.8.0.0/16", "discard")),
+    addRoutes(1, route("10.8.0.0/16", "discard")),
   ],
   [
     OLD,
     "makes",
     "the advertisement of a static route",
     advertiseRow,
-    (f) => addRoutes(f, 1, route("10.8.0.0/16", "10.0.1.9")),
+    addRoutes(1, route("10.8.0.0/16", "10.0.1.9")),
   ],
   [OLD, "omits", "an advertisement on a second port", advertiseOnTs1("10.0.1.1/24"), addSecondPort],
   [OLD, "makes", "the first advertisement on one of two ports", advertiseOnTs1("10.0.2.1/24"), addSecondPort],
@@ -222,14 +231,8 @@ test.each<[string, "makes" | "omits", string, Change, (fixture: Fixture) => Fixt
     update(NB_ROUTES, "10.0.2.1/24", "options:origin"),
     unchanged,
   ],
-  [NEW, "omits", "the withdrawal of an invalid route", remove("Route", "az1 x"), (f) => advertise(f, 1, "x")],
-  [
-    NEW,
-    "makes",
-    "an update of an invalid route",
-    update("Route", "az1 x", "origin"),
-    (f) => advertise(f, 1, "x"),
-  ],
+  [NEW, "omits", "the withdrawal of an invalid route", remove("Route", "az1 x"), advertise(1, "x")],
+  [NEW, "makes", "an update of an invalid route", update("Route", "az1 x", "origin"), advertise(1, "x")],
   [
     NEW,
     "omits",
@@ -310,25 +313,18 @@ test.each<[string, "makes" | "omits", string, Change, (fixture: Fixture) => Fixt
     { ...update("Logical_Router_Port", "tr1-a", "mac") },
     declareRouterPort("gw9"),
   ],
-  [
-    NEW,
-    "omits",
-    "a switch port whose chassis is missing",
-    CREATE_SWITCH_PORT,
-    (f) => mutate(f, declarePort("gw9")),
-  ],
-  [NEW, "makes", "a switch port without a chassis", CREATE_SWITCH_PORT, (f) => mutate(f, declarePort(""))],
+  [NEW, "omits", "a switch port whose chassis is missing", CREATE_SWITCH_PORT, combine(declarePort("gw9"))],
+  [NEW, "makes", "a switch port without a chassis", CREATE_SWITCH_PORT, combine(declarePort(""))],
 ])("OVN %s %s %s", (release, outcome, _, change, scenario) => {
   expect(omitOvnDifferences(getZone(release, scenario), [change])).toEqual(
     outcome === "makes" ? [change] : [],
   );
 });
 
-const setPortColumns = (columns: Row) => (f: Fixture) =>
-  f.set("az1.nb", "Logical_Switch_Port", "ts1-az1", columns);
+const setPortColumns = (columns: Row) => setSwitchPort(1, "ts1-az1", columns);
 const disconnect = setPortColumns({ options: { "router-port": undefined } });
 const bindRouterPort = (router: string) => (f: Fixture) =>
-  mutate(f, addTransitRouterPort).set("ic.sb", "Port_Binding", "tr1-a", {
+  combine(addTransitRouterPort)(f).set("ic.sb", "Port_Binding", "tr1-a", {
     nb_ic_uuid: labelToUuid("icNb", "Transit_Router", router),
   });
 

@@ -11,6 +11,7 @@ import { diagnoseDeployment } from "#analysis/status/diagnose-deployment";
 import { computeStatus, deriveStatus } from "#analysis/status/status";
 import { selectDomainsInBoth } from "#deployment/scope/select-domains";
 import { DeploymentState } from "#deployment/state/deployment-state";
+import type { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 import { followChange, listLossDisagreements } from "#test/harness/analysis/loss-agreement";
 import {
   addAcl,
@@ -20,7 +21,6 @@ import {
   setRoutes,
 } from "../reachability/fixtures.ts";
 import { createDeploymentWithVms } from "../trace/fixtures.ts";
-import type { DeploymentFixture } from "./deployment-fixture.ts";
 import { buildTenantFixture, getTenantNames } from "./tenant-fixture.ts";
 
 const toState = ({ dumps }: DeploymentFixture) => new DeploymentState(dumps);

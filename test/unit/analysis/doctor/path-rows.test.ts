@@ -8,10 +8,11 @@ import {
   listRoutingRows,
 } from "#analysis/doctor/baseline/path-rows";
 import { analyzeReachability } from "#analysis/reachability/index";
+import type { DeploymentFixture as Fixture } from "#test/harness/analysis/deployment-fixture";
+import { addNat, addRoutes, route } from "#test/harness/analysis/fixture-mutations";
 import { addVms } from "../trace/fixtures.ts";
 import type { Scenario } from "./check-tables.ts";
-import { addNat, addRoutes, addToRouter, addVips, buildState, route } from "./check-tables.ts";
-import type { DeploymentFixture as Fixture } from "./deployment-fixture.ts";
+import { addNatAddresses, addVips, buildState } from "./check-tables.ts";
 
 const [group] = analyzeReachability(buildState(addVms)).groups;
 if (group === undefined) throw new Error("the deployment has no path");
@@ -28,33 +29,23 @@ function getRouter(scenario: Scenario) {
 }
 
 test.each<[string, Scenario, string, number]>([
-  [
-    "route to an end",
-    (f) => addRoutes(f, 1, route("10.0.0.0/8", "10.0.1.9")),
-    "Logical_Router_Static_Route",
-    1,
-  ],
+  ["route to an end", addRoutes(1, route("10.0.0.0/8", "10.0.1.9")), "Logical_Router_Static_Route", 1],
   [
     "route to another network",
-    (f) => addRoutes(f, 1, route("10.8.0.0/16", "10.0.1.9")),
+    addRoutes(1, route("10.8.0.0/16", "10.0.1.9")),
     "Logical_Router_Static_Route",
     0,
   ],
-  [
-    "route with an invalid prefix",
-    (f) => addRoutes(f, 1, route("x", "10.0.1.9")),
-    "Logical_Router_Static_Route",
-    0,
-  ],
-  ["NAT rule for an end", (f) => addNat(f, 1, "snat", "192.0.2.1"), "NAT", 1],
+  ["route with an invalid prefix", addRoutes(1, route("x", "10.0.1.9")), "Logical_Router_Static_Route", 0],
+  ["NAT rule for an end", addNatAddresses(1, "snat", "192.0.2.1"), "NAT", 1],
   [
     "NAT rule for another network",
-    (f) => addToRouter(f, 1, "NAT", { type: "snat", external_ip: "192.0.2.1", logical_ip: "10.8.0.0/16" }),
+    addNat(1, { type: "snat", external_ip: "192.0.2.1", logical_ip: "10.8.0.0/16" }),
     "NAT",
     0,
   ],
-  ["VIP in an end", (f) => addVips(f, 1, "10.0.2.7:80"), "Load_Balancer", 1],
-  ["VIP in another network", (f) => addVips(f, 1, "10.8.0.7:80"), "Load_Balancer", 0],
+  ["VIP in an end", addVips(1, "10.0.2.7:80"), "Load_Balancer", 1],
+  ["VIP in another network", addVips(1, "10.8.0.7:80"), "Load_Balancer", 0],
 ])("a %s is a routing row of the paths only if it overlaps them", (_, scenario, table, count) => {
   expect(listRoutingRows(getRouter(scenario), PATHS).filter((row) => row.table === table)).toHaveLength(
     count,

@@ -3,9 +3,9 @@ import { expect, test } from "vitest";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { computeStatus } from "#analysis/status/status";
 import { DeploymentState } from "#deployment/state/deployment-state";
+import { DeploymentFixture, UNRESPONSIVE } from "#test/harness/analysis/deployment-fixture";
 import { buildUnreachable } from "#test/unit/deployment/state/dump-fixtures";
 import { setRoutes } from "../reachability/fixtures.ts";
-import { DeploymentFixture, UNRESPONSIVE } from "./deployment-fixture.ts";
 
 function viewFromAz1({ dumps }: DeploymentFixture): DeploymentState {
   const liveness = dumps.liveness && {

@@ -3,13 +3,13 @@
  * follow src/sandbox/layouts, but keep the fixture's names and subnets so that every test case applies.
  */
 import type { PlatformName } from "#sandbox/layouts/index";
+import type { Row } from "#test/harness/analysis/deployment-fixture";
+import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
+import type { Zone } from "#test/harness/analysis/fixture-mutations";
 import type { DatabaseId } from "#test/harness/databases/names";
 import { labelToUuid } from "#test/harness/memory/fixture-database";
-import { DeploymentFixture } from "./deployment-fixture.ts";
 
-type Row = Readonly<Record<string, unknown>>;
 type LabeledRow = Row & { readonly _uuid: string };
-type ZoneNumber = 1 | 2;
 
 /** The table that each reference column points to. */
 const CHILD_TABLES = {
@@ -49,7 +49,7 @@ export class PlatformFixture extends DeploymentFixture {
   }
 
   /** Adds rows that stay in a column of `parent` when a test case replaces that column. */
-  addChildren(n: ZoneNumber, parent: string, column: ChildReference["column"], ...rows: LabeledRow[]): this {
+  addChildren(n: Zone, parent: string, column: ChildReference["column"], ...rows: LabeledRow[]): this {
     const database = `az${n}.nb` as const;
     this.#children.push(...rows.map(({ _uuid }) => ({ database, parent, column, label: _uuid })));
     return this.add(database, CHILD_TABLES[column], ...rows);
@@ -60,7 +60,7 @@ export class PlatformFixture extends DeploymentFixture {
     for (const child of this.#children) {
       const labels = merged[child.column];
       if (child.database === database && child.parent === name && Array.isArray(labels))
-        merged[child.column] = [...labels, child.label];
+        merged[child.column] = [...new Set([...labels, child.label])];
     }
     return super.set(database, table, name, merged);
   }
@@ -81,7 +81,7 @@ export class PlatformFixture extends DeploymentFixture {
 const NEIGHBOR_OPTIONS = { always_learn_from_arp_request: "false", dynamic_neigh_routers: "true" };
 
 /** Adds a switch with the given ports, and its peer for the router port `lrN-NAME`. */
-function addSwitch(fixture: PlatformFixture, n: ZoneNumber, name: string, ...ports: Row[]): void {
+function addSwitch(fixture: PlatformFixture, n: Zone, name: string, ...ports: Row[]): void {
   const options = { "router-port": `lr${n}-${name}` };
   const all = [{ name: `${name}-lr${n}`, type: "router", addresses: ["router"], options }, ...ports];
   fixture
@@ -94,17 +94,17 @@ function addSwitch(fixture: PlatformFixture, n: ZoneNumber, name: string, ...por
     });
 }
 
-function addRouterPort(fixture: PlatformFixture, n: ZoneNumber, suffix: string, network: string): void {
+function addRouterPort(fixture: PlatformFixture, n: Zone, suffix: string, network: string): void {
   const name = `lr${n}-${suffix}`;
   const port = { _uuid: name, name, mac: `aa:aa:aa:aa:0${n}:02`, networks: [network] };
   fixture.addChildren(n, `lr${n}`, "ports", port);
 }
 
-function addDefaultRoute(fixture: PlatformFixture, n: ZoneNumber, columns: Row): void {
+function addDefaultRoute(fixture: PlatformFixture, n: Zone, columns: Row): void {
   fixture.addChildren(n, `lr${n}`, "static_routes", { _uuid: "default", ip_prefix: "0.0.0.0/0", ...columns });
 }
 
-function addPolicy(fixture: PlatformFixture, n: ZoneNumber, priority: number, match: string, columns: Row) {
+function addPolicy(fixture: PlatformFixture, n: Zone, priority: number, match: string, columns: Row) {
   fixture.addChildren(n, `lr${n}`, "policies", {
     _uuid: `${priority} ${match}`,
     priority,
@@ -117,7 +117,7 @@ function addPolicy(fixture: PlatformFixture, n: ZoneNumber, priority: number, ma
  * Adds a port group, and the SB address set with the VM's address. The group lists no ports, because
  * FixtureDatabase rejects a port that both a switch and a group refer to.
  */
-function addPortGroup(fixture: PlatformFixture, n: ZoneNumber, name: string, ...acls: Row[]): void {
+function addPortGroup(fixture: PlatformFixture, n: Zone, name: string, ...acls: Row[]): void {
   const rows = acls.map((acl, i) => ({ _uuid: `${name} ${i}`, ...acl }));
   fixture
     .add(`az${n}.nb`, "ACL", ...rows)
@@ -125,18 +125,18 @@ function addPortGroup(fixture: PlatformFixture, n: ZoneNumber, name: string, ...
     .add(`az${n}.sb`, "Address_Set", { name: `${name}_ip4`, addresses: [`10.0.${n}.13`] });
 }
 
-function addTenantSwitch(fixture: PlatformFixture, n: ZoneNumber): void {
+function addTenantSwitch(fixture: PlatformFixture, n: Zone): void {
   addSwitch(fixture, n, "ls1", { name: `guest${n}`, addresses: [`aa:aa:aa:aa:0${n}:11 10.0.${n}.13`] });
 }
 
-function addGatewayChassis(fixture: PlatformFixture, n: ZoneNumber, port: string): void {
+function addGatewayChassis(fixture: PlatformFixture, n: Zone, port: string): void {
   const name = `${port}_gw${n}`;
   fixture
     .addChildren(n, port, "gateway_chassis", { _uuid: name, name, chassis_name: `gw${n}`, priority: 100 })
     .set(`az${n}.nb`, "Logical_Router_Port", port, { gateway_chassis: [] });
 }
 
-function addChassisGroup(fixture: PlatformFixture, n: ZoneNumber, port: string): void {
+function addChassisGroup(fixture: PlatformFixture, n: Zone, port: string): void {
   fixture
     .add(`az${n}.nb`, "HA_Chassis", { _uuid: port, chassis_name: `gw${n}`, priority: 100 })
     .add(`az${n}.nb`, "HA_Chassis_Group", { name: port, ha_chassis: [port] })
@@ -147,7 +147,7 @@ function addChassisGroup(fixture: PlatformFixture, n: ZoneNumber, port: string):
 }
 
 /** Adds the uplink port `lrN-ext` with SNAT. The zone advertises the uplink's network to the other zone. */
-function addUplink(fixture: PlatformFixture, n: ZoneNumber): void {
+function addUplink(fixture: PlatformFixture, n: Zone): void {
   const [router, port, network] = [`lr${n}`, `lr${n}-ext`, `198.19.${n}.${n}0/24`];
   const other = n === 1 ? 2 : 1;
   const route = { ip_prefix: network, nexthop: `169.254.100.${n}` };
@@ -191,7 +191,7 @@ function addUplink(fixture: PlatformFixture, n: ZoneNumber): void {
     });
 }
 
-function addKubeOvnRows(fixture: PlatformFixture, n: ZoneNumber): void {
+function addKubeOvnRows(fixture: PlatformFixture, n: Zone): void {
   const [group, node, underlay] = [`ovn.default.node${n}`, "100.64.0.2", `10.255.0.${n}`];
   const reroute = { action: "reroute", nexthops: [node] };
   fixture
@@ -223,7 +223,7 @@ function addKubeOvnRows(fixture: PlatformFixture, n: ZoneNumber): void {
   addPolicy(fixture, n, 29000, `ip4.src == $${group}_ip4`, reroute);
 }
 
-function addIncusRows(fixture: PlatformFixture, n: ZoneNumber): void {
+function addIncusRows(fixture: PlatformFixture, n: Zone): void {
   const inport = `inport == "lr${n}-ls1"`;
   fixture
     .set("ic.nb", "Transit_Switch", "ts1", {
@@ -249,7 +249,7 @@ function addIncusRows(fixture: PlatformFixture, n: ZoneNumber): void {
   addPolicy(fixture, n, 500, `(${inport})`, { action: "drop" });
 }
 
-function addNeutronRows(fixture: PlatformFixture, n: ZoneNumber): void {
+function addNeutronRows(fixture: PlatformFixture, n: Zone): void {
   const drop = { priority: 1001, action: "drop" };
   const allow = { priority: 1002, action: "allow-related" };
   fixture
@@ -284,7 +284,7 @@ function addNeutronRows(fixture: PlatformFixture, n: ZoneNumber): void {
   );
 }
 
-const ADD_PLATFORM_ROWS: Record<PlatformName, (fixture: PlatformFixture, n: ZoneNumber) => void> = {
+const ADD_PLATFORM_ROWS: Record<PlatformName, (fixture: PlatformFixture, n: Zone) => void> = {
   "kube-ovn": addKubeOvnRows,
   incus: addIncusRows,
   neutron: addNeutronRows,

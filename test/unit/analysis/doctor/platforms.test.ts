@@ -4,8 +4,8 @@ import { describe, expect, test } from "vitest";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import type { PlatformName } from "#sandbox/layouts/index";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import { CASES } from "./cases/all.ts";
-import type { FixtureMutation } from "./cases/mutations.ts";
 import { PlatformFixture } from "./platform-fixtures.ts";
 
 const PLATFORMS: readonly PlatformName[] = ["kube-ovn", "incus", "neutron"];

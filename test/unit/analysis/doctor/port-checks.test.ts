@@ -1,5 +1,13 @@
 // Tests the conditions, the messages and the fixes of the checks of transit ports, switches and tunnel keys.
 import { expect, test } from "vitest";
+import type { DeploymentFixture as Fixture, Row } from "#test/harness/analysis/deployment-fixture";
+import {
+  addAcls,
+  combine,
+  setRouter,
+  setRouterPort,
+  setZoneOptions,
+} from "#test/harness/analysis/fixture-mutations";
 import { labelToUuid } from "#test/harness/memory/fixture-database";
 import {
   addChassis,
@@ -11,19 +19,8 @@ import {
 } from "#test/unit/deployment/gateway-mutations";
 import { nbUuid } from "./cases/mutations.ts";
 import { setGateways } from "./cases/traffic-loss.ts";
-import type { Row, Scenario } from "./check-tables.ts";
-import {
-  addNat,
-  asPeer,
-  itReports,
-  itSuggests,
-  listRawFindings,
-  mutate,
-  setOptions,
-  setPort,
-  setRouter,
-} from "./check-tables.ts";
-import type { DeploymentFixture as Fixture } from "./deployment-fixture.ts";
+import type { Scenario } from "./check-tables.ts";
+import { addNatAddresses, asPeer, itReports, itSuggests, listRawFindings } from "./check-tables.ts";
 import { addLeafSwitch } from "./leaf-switch.ts";
 
 const setSwitchPort = (f: Fixture, columns: Row) =>
@@ -76,12 +73,14 @@ const addSecondRouter = (f: Fixture) =>
     .add("az1.nb", "Logical_Router", { name: "lr9", ports: ["lr9-ts1"] });
 
 const addLeafAcl = (f: Fixture, action: string) =>
-  mutate(f.runOvnController("az1", "25.03.0"), (own) => addLeafSwitch(own, 1))
+  combine((own) => addLeafSwitch(own, 1))(f.runOvnController("az1", "25.03.0"))
     .add("az1.nb", "ACL", { _uuid: "acl", direction: "to-lport", match: "ip", action })
     .set("az1.nb", "Logical_Switch", "ts1", { acls: ["acl"] });
 
 const copyAddress = (f: Fixture) =>
-  setPort(publish(f, 2, "aa:aa:aa:aa:aa:02 169.254.100.1/24"), "lr2-ts1", { networks: ["169.254.100.1/24"] });
+  setRouterPort(2, "lr2-ts1", { networks: ["169.254.100.1/24"] })(
+    publish(f, 2, "aa:aa:aa:aa:aa:02 169.254.100.1/24"),
+  );
 const copyMac = (f: Fixture) => publish(f, 2, "aa:aa:aa:aa:aa:01 169.254.100.2/24");
 const RESERVATION = "ovn-ic-address:169.254.100.1/24";
 
@@ -198,19 +197,19 @@ itSuggests("IC0409", [
 itReports("IC0424", [
   [
     "a MAC address of zeros",
-    (f) => setPort(f, "lr1-ts1", { mac: "00:00:00:00:00:00" }),
+    setRouterPort(1, "lr1-ts1", { mac: "00:00:00:00:00:00" }),
     "of port lr1-ts1 is all zeros",
   ],
   [
     "a multicast MAC address",
-    (f) => setPort(f, "lr1-ts1", { mac: "01:00:00:00:00:01" }),
+    setRouterPort(1, "lr1-ts1", { mac: "01:00:00:00:00:01" }),
     "is a multicast address",
   ],
-  ["a port that is not on a transit switch", (f) => setPort(f, "lr1-ls1", { mac: "00:00:00:00:00:00" })],
+  ["a port that is not on a transit switch", setRouterPort(1, "lr1-ls1", { mac: "00:00:00:00:00:00" })],
   [
     "a declared switch port",
     (f) =>
-      mutate(f, declarePort("gw1")).set("ic.nb", "Transit_Switch_Port", "ts1-az1", {
+      combine(declarePort("gw1"))(f).set("ic.nb", "Transit_Switch_Port", "ts1-az1", {
         addresses: ["aa:aa:aa:aa:aa:01 169.254.100.255/24"],
       }),
     "warning in ic: address 169.254.100.255/24 of port ts1-az1 is a broadcast address",
@@ -226,11 +225,11 @@ itReports("IC0424", [
 ]);
 
 itReports("IC0425", [
-  ["a declared router port", (f) => mutate(f, declarePort("gw1")), "note in az1: port ts1-az1 was declared"],
-  ["a port without a chassis", (f) => mutate(f, declarePort(""))],
+  ["a declared router port", combine(declarePort("gw1")), "note in az1: port ts1-az1 was declared"],
+  ["a port without a chassis", combine(declarePort(""))],
   [
     "a declared VM port",
-    (f) => mutate(f, declarePort("gw1")).set("ic.nb", "Transit_Switch_Port", "ts1-az1", { type: "" }),
+    (f) => combine(declarePort("gw1"))(f).set("ic.nb", "Transit_Switch_Port", "ts1-az1", { type: "" }),
   ],
 ]);
 
@@ -248,7 +247,7 @@ itReports("IC0413", [
   ],
   [
     "a transit switch port that no zone has registered",
-    (f) => mutate(f, declarePort("gw1")).drop("ic.sb", "Port_Binding", "ts1-az1"),
+    (f) => combine(declarePort("gw1"))(f).drop("ic.sb", "Port_Binding", "ts1-az1"),
   ],
 ]);
 
@@ -260,7 +259,7 @@ itReports("IC0415", [
   ],
   [
     "an active chassis of another zone",
-    (f) => mutate(f, setGateways("lr1-ts1", "gw2"), bind("gw2")),
+    combine(setGateways("lr1-ts1", "gw2"), bind("gw2")),
     "error in az1: gateway chassis gw2",
   ],
 ]);
@@ -294,17 +293,17 @@ itReports("IC0417", [
 ]);
 
 const addStandby = (f: Fixture, ...order: string[]) =>
-  mutate(f, addChassis("gw3", "registered"), assign(...order));
+  combine(addChassis("gw3", "registered"), assign(...order))(f);
 itReports("IC0418", [
   [
     "a drained gateway with the highest priority",
-    (f) => mutate(addStandby(f, "gw1", "gw3"), drain("gw1")),
+    (f) => combine(drain("gw1"))(addStandby(f, "gw1", "gw3")),
     "gateway gw1 is drained, but has the highest priority on port lr1-ts1; do not",
   ],
   [
     "a drained gateway that is still active",
     (f) =>
-      mutate(addStandby(f, "gw3", "gw1"), drain("gw1")).set("az1.nb", "Gateway_Chassis", "gw1", {
+      combine(drain("gw1"))(addStandby(f, "gw3", "gw1")).set("az1.nb", "Gateway_Chassis", "gw1", {
         priority: 0,
       }),
     "drain incomplete: gateway gw1 is still active on port lr1-ts1; do not",
@@ -318,12 +317,12 @@ itReports("IC0420", [
   ],
 ]);
 
-const pin = (f: Fixture) => mutate(f, pinRouter).drop("az1.sb", "Port_Binding", "cr-lr1-ts1");
+const pin = (f: Fixture) => combine(pinRouter)(f).drop("az1.sb", "Port_Binding", "cr-lr1-ts1");
 itReports("IC0406", [
   ["a gateway router without NAT", pin, /^(?!.*depend on that option)/],
   [
     "a gateway router with NAT",
-    (f) => addNat(pin(f), 1, "snat", "192.0.2.5"),
+    combine(pin, addNatAddresses(1, "snat", "192.0.2.5")),
     "attach a separate distributed router instead",
   ],
 ]);
@@ -338,7 +337,7 @@ const detach = (f: Fixture, n: 1 | 2 = 1) =>
 
 /** Gives lr1 or lr2 a second gateway port, which is connected to no switch. */
 const addLoosePort = (f: Fixture, n: 1 | 2 = 1) =>
-  setRouter(
+  setRouter(n, { ports: [`lr${n}-ts1`, `lr${n}-ls1`, `lr${n}-x`] })(
     f
       .add(`az${n}.nb`, "Gateway_Chassis", { name: "loose", chassis_name: `gw${n}` })
       .add(`az${n}.nb`, "Logical_Router_Port", {
@@ -346,8 +345,6 @@ const addLoosePort = (f: Fixture, n: 1 | 2 = 1) =>
         networks: [`169.254.200.${n}/24`],
         gateway_chassis: ["loose"],
       }),
-    n,
-    { ports: [`lr${n}-ts1`, `lr${n}-ls1`, `lr${n}-x`] },
   );
 
 /** Registers a port of one of az2's routers on ts2, in the subnet of the loose port. */
@@ -413,12 +410,12 @@ itSuggests("IC0414", [
 itSuggests("IC0410", [
   [
     "a port that also has an IPv6 address",
-    (f) => setPort(f, "lr1-ts1", { networks: ["169.254.101.1/24", "fd00::1/64"] }),
+    setRouterPort(1, "lr1-ts1", { networks: ["169.254.101.1/24", "fd00::1/64"] }),
     /-- remove .* networks 169.254.101.1\/24 if/,
   ],
   [
     "a port with two unused addresses",
-    (f) => setPort(f, "lr1-ts1", { networks: ["169.254.101.1/24", "169.254.102.1/24"] }),
+    setRouterPort(1, "lr1-ts1", { networks: ["169.254.101.1/24", "169.254.102.1/24"] }),
     /add Logical_Router_Port lr1-ts1 networks 169.254.100.1\/24 if/,
   ],
 ]);
@@ -431,7 +428,7 @@ itReports("IC0912", [
   ],
   [
     "two routers in a zone that does not advertise",
-    (f) => setOptions(addSecondRouter(f), 1, { "ic-route-adv": "false" }),
+    combine(addSecondRouter, setZoneOptions(1, { "ic-route-adv": "false" })),
   ],
   [
     "a stateful ACL next to a port of type switch",
@@ -502,12 +499,8 @@ itReports("IC0303", [
   ],
 ]);
 
-const addAcl =
-  (direction: string, match: string): Scenario =>
-  (f) =>
-    f
-      .add("az1.nb", "ACL", { _uuid: "acl", direction, match, action: "drop" })
-      .set("az1.nb", "Logical_Switch", "ts1", { acls: ["acl"] });
+const addAcl = (direction: string, match: string) =>
+  addAcls(1, "ts1", { priority: 0, direction, match, action: "drop" });
 itReports("IC0305", [
   [
     "an outport in a from-lport ACL",
@@ -534,7 +527,7 @@ function useKeys(f: Fixture, count: number, keys: number): Fixture {
       tunnel_key: i,
       nb_uuid: nbUuid("Logical_Switch", `ls${i}`),
     });
-  return setOptions(f, 1, { max_tunid: String(keys) });
+  return setZoneOptions(1, { max_tunid: String(keys) })(f);
 }
 const addUnkeyedSwitch = (f: Fixture) => f.add("az1.nb", "Logical_Switch", { name: "new" });
 itReports("IC0802", [

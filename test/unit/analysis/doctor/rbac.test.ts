@@ -7,8 +7,8 @@ import { computeStatus } from "#analysis/status/status";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { decodeDumpResult, encodeDumpResult } from "#deployment/state/dump-codec";
+import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 import { addOwnedRoute } from "./cases/rbac.ts";
-import { DeploymentFixture } from "./deployment-fixture.ts";
 
 const diagnose = ({ dumps }: { readonly dumps: DeploymentDumps }) =>
   runChecks(new DeploymentState(dumps), DOCTOR_CHECKS).findings.map(

@@ -1,35 +1,32 @@
 // Tests the conditions and the messages of the checks of routes and aggregates.
 
+import type { DeploymentFixture as Fixture, Row } from "#test/harness/analysis/deployment-fixture";
+import {
+  addLoadBalancers,
+  addPolicies,
+  addRoutes,
+  advertise,
+  combine,
+  dropNb,
+  forgetRoutes,
+  route,
+  setRelease,
+  setRouter,
+  setRouterPort,
+  setZoneOptions,
+} from "#test/harness/analysis/fixture-mutations";
 import { aggregateInAz2, rejectInAz1 } from "./cases/aggregates.ts";
 import { addVlanNetwork } from "./cases/gateway-ports.ts";
 import { drainFixtureZone } from "./cases/load-balancers.ts";
-import { forgetRoutes, nbUuid } from "./cases/mutations.ts";
+import { nbUuid } from "./cases/mutations.ts";
 import { addBgpRoute } from "./cases/route-conflicts.ts";
 import { addTransitSnat, setGateways } from "./cases/traffic-loss.ts";
-import type { Row, Scenario } from "./check-tables.ts";
-import {
-  addNat,
-  addRoutes,
-  addToRouter,
-  addVips,
-  advertise,
-  asPeer,
-  itReports,
-  itSuggests,
-  learned,
-  route,
-  setNorthd,
-  setOptions,
-  setPort,
-  setRouter,
-} from "./check-tables.ts";
-import type { DeploymentFixture as Fixture } from "./deployment-fixture.ts";
+import type { Scenario } from "./check-tables.ts";
+import { addNatAddresses, addVips, asPeer, itReports, itSuggests, learned } from "./check-tables.ts";
 
 const [TO_AZ1, TO_AZ2] = ["169.254.100.1", "169.254.100.2"];
 const AGGREGATE = { external_ids: { "ic-aggregate": "true" } };
 
-const addPolicies = (f: Fixture, n: 1 | 2, ...rows: Row[]) =>
-  addToRouter(f, n, "Logical_Router_Policy", ...rows);
 const reroute = (match: string, nexthop: string, priority = 100) => ({
   priority,
   match,
@@ -38,14 +35,13 @@ const reroute = (match: string, nexthop: string, priority = 100) => ({
 });
 
 /** Adds routes to lr2, which aggregates 10.0.2.0/23 and uses only the lower half. */
-const aggregateWith = (f: Fixture, ...routes: Row[]) => addRoutes(aggregateInAz2(f), 2, ...routes);
+const aggregateWith = (f: Fixture, ...routes: Row[]) => addRoutes(2, ...routes)(aggregateInAz2(f));
 const UPLINK = route("0.0.0.0/0", "10.0.2.9");
-const aggregateWithLearnerDefault = (f: Fixture) =>
-  addRoutes(aggregateInAz2(f), 1, route("0.0.0.0/0", "10.0.1.9"));
+const aggregateWithLearnerDefault = combine(aggregateInAz2, addRoutes(1, route("0.0.0.0/0", "10.0.1.9")));
 const aggregateWithPolicy =
   (policy: Row): Scenario =>
   (f) =>
-    addPolicies(aggregateWith(f, UPLINK), 2, policy);
+    addPolicies(2, policy)(aggregateWith(f, UPLINK));
 const UNUSED = "drops traffic to unused addresses such as 10.0.3.0/24,";
 
 itReports("IC0634", [
@@ -77,93 +73,101 @@ itReports("IC0634", [
   ],
   [
     "an aggregate without a discard route",
-    (f) => addRoutes(aggregateInAz2(f).drop("az2.nb", "Logical_Router_Static_Route", "discard"), 2, UPLINK),
+    combine(
+      aggregateInAz2,
+      dropNb(2, "Logical_Router_Static_Route", "discard"),
+      setRouter(2, { static_routes: ["10.0.1.1/24"] }),
+      addRoutes(2, UPLINK),
+    ),
   ],
   [
     "a hidden static route of a learning router",
-    (f) => addRoutes(aggregateInAz2(f), 1, route("10.0.0.0/8", "10.0.1.9")),
+    combine(aggregateInAz2, addRoutes(1, route("10.0.0.0/8", "10.0.1.9"))),
     "router az1/lr1 would otherwise reach by its static route 10.0.0.0/8",
   ],
   [
     "a learning router with its own route to the unused half",
-    (f) => addRoutes(aggregateInAz2(f), 1, route("10.0.0.0/8", "10.0.1.9"), route("10.0.3.0/24", "10.0.1.9")),
+    combine(aggregateInAz2, addRoutes(1, route("10.0.0.0/8", "10.0.1.9"), route("10.0.3.0/24", "10.0.1.9"))),
   ],
   [
     "a router that rejects the aggregate",
     (f) =>
       addRoutes(
-        rejectInAz1(aggregateInAz2(f), { "ic-route-deny-learn": "10.0.2.0/23" }),
         1,
         route("10.0.0.0/8", "10.0.1.9"),
-      ),
+      )(rejectInAz1(aggregateInAz2(f), { "ic-route-deny-learn": "10.0.2.0/23" })),
   ],
   [
     "a hidden route that leads to the aggregating router",
-    (f) => addRoutes(aggregateInAz2(f), 1, route("10.0.0.0/8", TO_AZ2)),
+    combine(aggregateInAz2, addRoutes(1, route("10.0.0.0/8", TO_AZ2))),
   ],
   [
     "a hidden aggregate of another router",
-    (f) =>
-      addRoutes(
-        advertise(aggregateInAz2(f), 1, "10.0.0.0/16", AGGREGATE),
-        2,
-        learned("10.0.0.0/16", "static", { nexthop: TO_AZ1 }),
-      ),
+    combine(
+      aggregateInAz2,
+      advertise(1, "10.0.0.0/16", AGGREGATE),
+      addRoutes(2, learned("10.0.0.0/16", "static", { nexthop: TO_AZ1 })),
+    ),
   ],
   [
     "a hidden learned route",
-    (f) =>
-      addRoutes(
-        advertise(aggregateInAz2(f), 1, "10.0.0.0/16"),
-        2,
-        learned("10.0.0.0/16", "static", { nexthop: TO_AZ1 }),
-      ),
+    combine(
+      aggregateInAz2,
+      advertise(1, "10.0.0.0/16"),
+      addRoutes(2, learned("10.0.0.0/16", "static", { nexthop: TO_AZ1 })),
+    ),
     "by its learned route 10.0.0.0/16",
   ],
   ["the default route of a learning router", aggregateWithLearnerDefault],
   [
     "a NAT address that a learning router's default route would reach",
-    (f) => addNat(aggregateWithLearnerDefault(f), 1, "snat", "10.0.3.7"),
+    combine(aggregateWithLearnerDefault, addNatAddresses(1, "snat", "10.0.3.7")),
     "drops traffic to NAT address 10.0.3.7 of router az1/lr1, which router az1/lr1 would otherwise reach by its default route",
   ],
-  ["a NAT address in the used half", (f) => addNat(aggregateWithLearnerDefault(f), 1, "snat", "10.0.2.7")],
+  [
+    "a NAT address in the used half",
+    combine(aggregateWithLearnerDefault, addNatAddresses(1, "snat", "10.0.2.7")),
+  ],
   [
     "a NAT address that a gateway router translates first",
-    (f) =>
-      setRouter(addNat(aggregateWithLearnerDefault(f), 1, "snat", "10.0.3.7"), 1, {
+    combine(
+      aggregateWithLearnerDefault,
+      addNatAddresses(1, "snat", "10.0.3.7"),
+      setRouter(1, {
         options: { chassis: "gw1" },
       }),
+    ),
   ],
-  ["a VIP of the aggregating router", (f) => addVips(aggregateWithLearnerDefault(f), 2, "10.0.3.7:80")],
-  ["a VIP of the learning router", (f) => addVips(aggregateWithLearnerDefault(f), 1, "10.0.3.7:80")],
+  ["a VIP of the aggregating router", combine(aggregateWithLearnerDefault, addVips(2, "10.0.3.7:80"))],
+  ["a VIP of the learning router", combine(aggregateWithLearnerDefault, addVips(1, "10.0.3.7:80"))],
   [
     "another router's VIP in the unused half",
-    (f) => addVips(aggregateWith(f, UPLINK), 1, "10.0.3.7:80"),
+    (f) => addVips(1, "10.0.3.7:80")(aggregateWith(f, UPLINK)),
     "drops traffic to VIP 10.0.3.7 of router az1/lr1,",
   ],
   [
     "another zone's network behind a route over the transit switch",
-    (f) => advertise(aggregateWith(f, route("10.0.0.0/8", TO_AZ1)), 1, "10.0.3.0/25"),
+    (f) => advertise(1, "10.0.3.0/25")(aggregateWith(f, route("10.0.0.0/8", TO_AZ1))),
     "drops traffic to 10.0.3.0/25 of zone az1,",
   ],
   [
     "only unused addresses if the hidden route is local",
-    (f) => advertise(aggregateWith(f, UPLINK), 1, "10.0.3.0/25"),
+    (f) => advertise(1, "10.0.3.0/25")(aggregateWith(f, UPLINK)),
     UNUSED,
   ],
   [
     "only unused addresses if the network is the zone's own",
-    (f) => advertise(aggregateWith(f, route("10.0.0.0/8", TO_AZ1)), 2, "10.0.3.0/25"),
+    (f) => advertise(2, "10.0.3.0/25")(aggregateWith(f, route("10.0.0.0/8", TO_AZ1))),
     UNUSED,
   ],
   [
     "only unused addresses if the network is routed",
-    (f) => advertise(aggregateWith(f, route("10.0.0.0/8", TO_AZ1)), 1, "10.0.2.0/25"),
+    (f) => advertise(1, "10.0.2.0/25")(aggregateWith(f, route("10.0.0.0/8", TO_AZ1))),
     UNUSED,
   ],
   [
     "only unused addresses if the network equals the aggregate",
-    (f) => advertise(aggregateWith(f, route("10.0.0.0/8", TO_AZ1)), 1, "10.0.2.0/23"),
+    (f) => advertise(1, "10.0.2.0/23")(aggregateWith(f, route("10.0.0.0/8", TO_AZ1))),
     UNUSED,
   ],
   [
@@ -186,15 +190,13 @@ itReports("IC0634", [
   ),
   [
     "the default route, and not an allow policy",
-    aggregateWithPolicy({ match: "ip4.dst == 10.0.3.0/25", action: "allow" }),
+    aggregateWithPolicy({ priority: 0, match: "ip4.dst == 10.0.3.0/25", action: "allow" }),
     UNUSED,
   ],
 ]);
 
-const withAz1Aggregate =
-  (prefix: string, more: Row = {}): Scenario =>
-  (f) =>
-    advertise(aggregateInAz2(f), 1, prefix, { ...AGGREGATE, ...more });
+const withAz1Aggregate = (prefix: string, more: Row = {}): Scenario =>
+  combine(aggregateInAz2, advertise(1, prefix, { ...AGGREGATE, ...more }));
 
 itReports("IC0635", [
   [
@@ -209,23 +211,19 @@ itReports("IC0635", [
   ],
   [
     "identical aggregates with unknown contributors",
-    (f) => advertise(advertise(f, 1, "10.8.0.0/16", AGGREGATE), 2, "10.8.0.0/16", AGGREGATE),
+    combine(advertise(1, "10.8.0.0/16", AGGREGATE), advertise(2, "10.8.0.0/16", AGGREGATE)),
     "each zone drops the traffic",
   ],
   [
     "identical aggregates with the same contributors",
-    (f) =>
-      setPort(
-        setRouter(
-          advertise(aggregateInAz2(f), 1, "10.0.2.0/23", {
-            external_ids: { "ic-aggregate": "true", "lr-id": nbUuid("Logical_Router", "lr1") },
-          }),
-          1,
-          { options: { "ic-route-aggregate": "10.0.2.0/23" } },
-        ),
-        "lr1-ls1",
-        { networks: ["10.0.2.7/24"] },
-      ),
+    combine(
+      aggregateInAz2,
+      advertise(1, "10.0.2.0/23", {
+        external_ids: { "ic-aggregate": "true", "lr-id": nbUuid("Logical_Router", "lr1") },
+      }),
+      setRouter(1, { options: { "ic-route-aggregate": "10.0.2.0/23" } }),
+      setRouterPort(1, "lr1-ls1", { networks: ["10.0.2.7/24"] }),
+    ),
     "traffic may reach either zone",
   ],
   [
@@ -233,24 +231,25 @@ itReports("IC0635", [
     withAz1Aggregate("10.0.3.0/24"),
     "aggregate 10.0.3.0/24 of zone az1 is within aggregate 10.0.2.0/23 of zone az2 on ts1",
   ],
-  ["nested aggregates of one zone", (f) => advertise(aggregateInAz2(f), 2, "10.0.3.0/24", AGGREGATE)],
+  ["nested aggregates of one zone", combine(aggregateInAz2, advertise(2, "10.0.3.0/24", AGGREGATE))],
   [
     "another zone's network in an aggregate",
-    (f) => advertise(aggregateInAz2(f), 1, "10.0.3.0/24"),
+    combine(aggregateInAz2, advertise(1, "10.0.3.0/24")),
     "contains networks of other zones, such as 10.0.3.0/24 of zone az1",
   ],
-  ["the zone's own network in an aggregate", (f) => advertise(aggregateInAz2(f), 2, "10.0.3.0/24")],
-  ["an ordinary route to the prefix of an aggregate", (f) => advertise(aggregateInAz2(f), 1, "10.0.2.0/23")],
+  ["the zone's own network in an aggregate", combine(aggregateInAz2, advertise(2, "10.0.3.0/24"))],
+  ["an ordinary route to the prefix of an aggregate", combine(aggregateInAz2, advertise(1, "10.0.2.0/23"))],
 ]);
 
 const rejectAggregate = (f: Fixture) =>
   rejectInAz1(aggregateInAz2(f), { "ic-route-filter-learn": "10.0.2.0/24,10.0.3.0/24" });
-const redistribute =
-  (kinds: string): Scenario =>
-  (f) =>
-    setRouter(aggregateInAz2(f), 1, {
+const redistribute = (kinds: string): Scenario =>
+  combine(
+    aggregateInAz2,
+    setRouter(1, {
       options: { "dynamic-routing": "true", "dynamic-routing-redistribute": kinds },
-    });
+    }),
+  );
 
 itReports("IC0636", [
   [
@@ -260,35 +259,35 @@ itReports("IC0636", [
   ],
   [
     "two lost contributors",
-    (f) => addRoutes(rejectAggregate(f), 2, route("10.0.3.0/24", "10.0.2.9")),
+    combine(rejectAggregate, addRoutes(2, route("10.0.3.0/24", "10.0.2.9"))),
     "cannot reach 10.0.2.0/24 (and 1 more network) in",
   ],
   [
     "only the contributor in the aggregate's route table",
-    (f) => addRoutes(rejectAggregate(f), 2, route("10.0.3.0/24", "10.0.2.9", { route_table: "blue" })),
+    combine(rejectAggregate, addRoutes(2, route("10.0.3.0/24", "10.0.2.9", { route_table: "blue" }))),
     "cannot reach 10.0.2.0/24 in",
   ],
   [
     "a router with a static route to the aggregating router",
-    (f) => addRoutes(rejectAggregate(f), 1, route("10.0.0.0/8", TO_AZ2)),
+    combine(rejectAggregate, addRoutes(1, route("10.0.0.0/8", TO_AZ2))),
   ],
   ["a router that has not learned the aggregate yet", (f) => forgetRoutes(aggregateInAz2(f))],
   [
     "a static route that diverts a contributor",
-    (f) => addRoutes(aggregateInAz2(f), 1, route("10.0.2.0/24", "10.0.1.9")),
+    combine(aggregateInAz2, addRoutes(1, route("10.0.2.0/24", "10.0.1.9"))),
     "its static route 10.0.2.0/24 takes precedence over the aggregate",
   ],
   [
     "a static route to an unused part",
-    (f) => addRoutes(aggregateInAz2(f), 1, route("10.0.3.0/24", "10.0.1.9")),
+    combine(aggregateInAz2, addRoutes(1, route("10.0.3.0/24", "10.0.1.9"))),
   ],
   [
     "a connected network that equals the contributor",
-    (f) => setPort(aggregateInAz2(f), "lr1-ls1", { networks: ["10.0.2.7/24"] }),
+    combine(aggregateInAz2, setRouterPort(1, "lr1-ls1", { networks: ["10.0.2.7/24"] })),
   ],
   [
     "a port in another route table",
-    (f) => setPort(aggregateInAz2(f), "lr1-ls1", { options: { route_table: "blue" } }),
+    combine(aggregateInAz2, setRouterPort(1, "lr1-ls1", { options: { route_table: "blue" } })),
     "the aggregate does not apply to route table blue",
   ],
   [
@@ -303,12 +302,12 @@ itReports("IC0636", [
 itReports("IC0633", [
   [
     "one invalid aggregate",
-    (f) => setRouter(f, 1, { options: { "ic-route-aggregate": "x" } }),
+    setRouter(1, { options: { "ic-route-aggregate": "x" } }),
     'on lr1 has the invalid entry "x": ',
   ],
   [
     "two invalid aggregates",
-    (f) => setRouter(f, 1, { options: { "ic-route-aggregate": "x,y" } }),
+    setRouter(1, { options: { "ic-route-aggregate": "x,y" } }),
     '"x" (and 1 more): ',
   ],
 ]);
@@ -317,18 +316,18 @@ const AGGREGATE_OPTIONS = { options: { "ic-route-aggregate": "10.8.0.0/16" } };
 itReports("IC0638", [
   [
     "an empty aggregate that is still advertised",
-    (f) => setPort(aggregateInAz2(f), "lr2-ls1", { networks: [] }),
+    combine(aggregateInAz2, setRouterPort(2, "lr2-ls1", { networks: [] })),
   ],
   [
     "an empty aggregate that only another router advertises",
-    (f) => advertise(setRouter(f, 1, AGGREGATE_OPTIONS), 2, "10.8.0.0/16"),
+    combine(setRouter(1, AGGREGATE_OPTIONS), advertise(2, "10.8.0.0/16")),
     "aggregate 10.8.0.0/16 is not advertised",
   ],
 ]);
 
 const OVERRIDE = { options: { "override-connected": "true" } };
 const advertiseInBoth = (f: Fixture, prefix: string, first: Row = {}, second = first) =>
-  advertise(advertise(f, 1, prefix, first), 2, prefix, second);
+  combine(advertise(1, prefix, first), advertise(2, prefix, second))(f);
 const fromBgp = (n: number) => ({
   external_ids: { "nb-id": nbUuid("Logical_Router", `lr${n}`), "lr-id": nbUuid("Logical_Router", `lr${n}`) },
 });
@@ -344,17 +343,17 @@ itReports("IC0608", [
   ],
   [
     "routes with different origins",
-    (f) => advertise(f, 2, "10.0.1.0/24"),
+    advertise(2, "10.0.1.0/24"),
     "zones az1 (connected) and az2 (static) advertise",
   ],
   [
     "an intended override as a note",
-    (f) => advertise(f, 2, "10.0.1.0/24", OVERRIDE),
+    advertise(2, "10.0.1.0/24", OVERRIDE),
     /^note .*: zone az2 sets override-connected$/,
   ],
   [
     "an override on a connected route",
-    (f) => advertise(f, 2, "10.0.1.0/24", { ...OVERRIDE, origin: "connected" }),
+    advertise(2, "10.0.1.0/24", { ...OVERRIDE, origin: "connected" }),
     "warning",
   ],
   ["two overrides", (f) => advertiseInBoth(f, "10.8.0.0/16", OVERRIDE), "warning"],
@@ -367,7 +366,7 @@ itReports("IC0608", [
     (f) => advertiseInBoth(f, "10.8.0.0/16", fromBgp(1), {}),
     "warning",
   ],
-  ["two routes of one zone", (f) => advertise(f, 1, "10.0.1.0/24")],
+  ["two routes of one zone", advertise(1, "10.0.1.0/24")],
   ["routes with different tags", (f) => advertiseInBoth(f, "10.8.0.0/16", tagged("red"), tagged("blue"))],
   ["routes with the same tag", (f) => advertiseInBoth(f, "10.8.0.0/16", tagged("red")), "warning"],
   [
@@ -385,14 +384,14 @@ itReports("IC0608", [
 itReports("IC0609", [
   [
     "a subnet of another zone's network",
-    (f) => advertise(f, 2, "10.0.1.0/25"),
+    advertise(2, "10.0.1.0/25"),
     "note in ic: zone az2 advertises 10.0.1.0/25, a subnet of 10.0.1.0/24 from zone az1, on ts1",
   ],
-  ["a subnet of the zone's own network", (f) => advertise(f, 1, "10.0.1.0/25")],
-  ["a subnet of an aggregate", (f) => advertise(aggregateInAz2(f), 1, "10.0.3.0/25")],
+  ["a subnet of the zone's own network", advertise(1, "10.0.1.0/25")],
+  ["a subnet of an aggregate", combine(aggregateInAz2, advertise(1, "10.0.3.0/25"))],
   [
     "20 of 21 subnets",
-    (f) => TOO_MANY.reduce((next, prefix) => advertise(next, 2, prefix), advertise(f, 1, "10.8.0.0/16")),
+    (f) => TOO_MANY.reduce((next, prefix) => advertise(2, prefix)(next), advertise(1, "10.8.0.0/16")(f)),
     ...twenty("a subnet of 10.8.0.0/16"),
   ],
 ]);
@@ -400,60 +399,59 @@ itReports("IC0609", [
 itReports("IC0621", [
   [
     "a NAT address that is another zone's VIP",
-    (f) => addVips(addNat(f, 1, "snat", "192.0.2.5"), 2, "192.0.2.5:80"),
+    combine(addNatAddresses(1, "snat", "192.0.2.5"), addVips(2, "192.0.2.5:80")),
     "zones az1 (snat of router lr1) and az2 (load balancer web0 of router lr2) both use 192.0.2.5: on",
   ],
   [
     "each shared address once",
-    (f) =>
-      addVips(
-        addNat(f, 1, "snat", "192.0.2.5", "192.0.2.6"),
-        2,
-        "192.0.2.5:80",
-        "192.0.2.5:443",
-        "192.0.2.6:80",
-      ),
+    combine(
+      addNatAddresses(1, "snat", "192.0.2.5", "192.0.2.6"),
+      addVips(2, "192.0.2.5:80", "192.0.2.5:443", "192.0.2.6:80"),
+    ),
     " (and 1 more address): ",
   ],
   [
     "an address that one zone uses twice",
-    (f) => addVips(addNat(f, 1, "snat", "192.0.2.5"), 1, "192.0.2.5:80"),
+    combine(addNatAddresses(1, "snat", "192.0.2.5"), addVips(1, "192.0.2.5:80")),
   ],
-  ["invalid VIPs", (f) => addVips(addVips(f, 1, "web"), 2, "web")],
+  ["invalid VIPs", combine(addVips(1, "web"), addVips(2, "web"))],
 ]);
 
 itReports("IC0622", [
   [
     "a VIP in the used part of an aggregate",
-    (f) => addVips(aggregateInAz2(f), 1, "10.0.2.7:80"),
+    combine(aggregateInAz2, addVips(1, "10.0.2.7:80")),
     "is in learned network 10.0.2.0/23",
   ],
-  ["a VIP in the unused part of an aggregate", (f) => addVips(aggregateInAz2(f), 1, "10.0.3.7:80")],
+  ["a VIP in the unused part of an aggregate", combine(aggregateInAz2, addVips(1, "10.0.3.7:80"))],
   [
     "a VIP with a learned host route",
-    (f) => addVips(addRoutes(f, 1, learned("10.8.0.7/32")), 1, "10.8.0.7:80"),
+    combine(addRoutes(1, learned("10.8.0.7/32")), addVips(1, "10.8.0.7:80")),
   ],
   [
     "a VIP in a learned /31",
-    (f) => addVips(addRoutes(f, 1, learned("10.8.0.6/31")), 1, "10.8.0.7:80"),
+    combine(addRoutes(1, learned("10.8.0.6/31")), addVips(1, "10.8.0.7:80")),
     "10.8.0.6/31",
   ],
   [
     "a VIP under a learned default route",
-    (f) => addVips(addRoutes(f, 1, learned("0.0.0.0/0")), 1, "10.8.0.7:80"),
+    combine(addRoutes(1, learned("0.0.0.0/0")), addVips(1, "10.8.0.7:80")),
   ],
   [
     "a VIP under a static route",
-    (f) => addVips(addRoutes(f, 1, route("10.8.0.0/16", "10.0.1.9")), 1, "10.8.0.7:80"),
+    combine(addRoutes(1, route("10.8.0.0/16", "10.0.1.9")), addVips(1, "10.8.0.7:80")),
   ],
 ]);
 
 itReports("IC0614", [
-  ["a conflict in strict mode", (f) => setOptions(addBgpRoute("10.0.2.0/24")(f), 1, { "ic-strict": "true" })],
+  [
+    "a conflict in strict mode",
+    combine(addBgpRoute("10.0.2.0/24"), setZoneOptions(1, { "ic-strict": "true" })),
+  ],
   ["a BGP route with the text of the learned route", addBgpRoute("10.0.2.1/24")],
   [
     "a BGP route next to a static route",
-    (f) => addRoutes(addBgpRoute("10.8.0.0/16")(f), 1, route("10.8.0.1/16", "10.0.1.9")),
+    combine(addBgpRoute("10.8.0.0/16"), addRoutes(1, route("10.8.0.1/16", "10.0.1.9"))),
   ],
 ]);
 
@@ -486,43 +484,43 @@ itReports("IC0640", [
 itReports("IC0641", [
   [
     "a redistributed route that did not come from BGP",
-    (f) =>
-      setRouter(f, 1, {
-        options: { "dynamic-routing": "true", "dynamic-routing-redistribute": "connected" },
-      }),
+    setRouter(1, {
+      options: { "dynamic-routing": "true", "dynamic-routing-redistribute": "connected" },
+    }),
   ],
 ]);
 
 const addSecondPath = (f: Fixture, more: Row = {}) =>
-  addRoutes(f, 1, learned("10.0.2.0/24", "connected", { nexthop: "169.254.100.3", ...more }));
+  addRoutes(1, learned("10.0.2.0/24", "connected", { nexthop: "169.254.100.3", ...more }))(f);
 itReports("IC0611", [
   [
     "two connected paths",
-    (f) => addSecondPath(setNorthd(f, "25.03.1")),
+    (f) => addSecondPath(setRelease(1, "25.03.1")(f)),
     "multiple paths to 1 learned prefix (e.g. 10.0.2.0/24)",
   ],
   ["two paths if the release is unknown", (f) => addSecondPath(f)],
   [
     "a second path with the origin static",
-    (f) => addSecondPath(setNorthd(f, "25.03.1"), { options: { origin: "static" } }),
+    (f) => addSecondPath(setRelease(1, "25.03.1")(f), { options: { origin: "static" } }),
   ],
-  ["a second path that was not learned", (f) => addSecondPath(setNorthd(f, "25.03.1"), { external_ids: {} })],
-  ["paths in different route tables", (f) => addSecondPath(setNorthd(f, "25.03.1"), { route_table: "blue" })],
+  [
+    "a second path that was not learned",
+    (f) => addSecondPath(setRelease(1, "25.03.1")(f), { external_ids: {} }),
+  ],
+  [
+    "paths in different route tables",
+    (f) => addSecondPath(setRelease(1, "25.03.1")(f), { route_table: "blue" }),
+  ],
 ]);
 
 itReports("IC0615", [
-  [
-    "a dynamic origin if the release is unknown",
-    (f) => addRoutes(f, 1, learned("10.8.0.0/16", "connected-dynamic")),
-  ],
+  ["a dynamic origin if the release is unknown", addRoutes(1, learned("10.8.0.0/16", "connected-dynamic"))],
   [
     "a dynamic origin on a static route",
-    (f) =>
-      addRoutes(
-        setNorthd(f, "26.03.1"),
-        1,
-        learned("10.8.0.0/16", "connected-dynamic", { external_ids: {} }),
-      ),
+    combine(
+      setRelease(1, "26.03.1"),
+      addRoutes(1, learned("10.8.0.0/16", "connected-dynamic", { external_ids: {} })),
+    ),
   ],
 ]);
 
@@ -532,8 +530,8 @@ const detach = (f: Fixture) =>
     .set("az1.nb", "Logical_Switch", "ts1", { ports: ["ts1-az2"] })
     .drop("az1.nb", "Logical_Switch_Port", "ts1-az1")
     .drop("ic.sb", "Port_Binding", "ts1-az1");
-const pin = (f: Fixture) => setRouter(f, 1, { options: { chassis: "gw1" } });
-const balanceOnOldNorthd = (f: Fixture) => addVips(setNorthd(f, "23.03.1"), 1, "192.0.2.5:80");
+const pin = setRouter(1, { options: { chassis: "gw1" } });
+const balanceOnOldNorthd = combine(setRelease(1, "23.03.1"), addVips(1, "192.0.2.5:80"));
 
 itReports("IC0624", [
   [
@@ -543,12 +541,12 @@ itReports("IC0624", [
   ],
   [
     "two load balancers",
-    (f) => addVips(setNorthd(addTwoGatewayPorts(f), "23.03.1"), 1, "192.0.2.5:80", "192.0.2.6:80"),
+    combine(addTwoGatewayPorts, setRelease(1, "23.03.1"), addVips(1, "192.0.2.5:80", "192.0.2.6:80")),
     "web0 (and 1 more) and",
   ],
   [
     "a load balancer without VIPs",
-    (f) => addToRouter(setNorthd(addTwoGatewayPorts(f), "23.03.1"), 1, "Load_Balancer", { name: "web" }),
+    combine(addTwoGatewayPorts, setRelease(1, "23.03.1"), addLoadBalancers(1, "lr1", { name: "web" })),
   ],
   ["one gateway port", (f) => balanceOnOldNorthd(setGateways("lr1-ts1", "gw1")(f))],
   ["a gateway router", (f) => pin(balanceOnOldNorthd(addTwoGatewayPorts(f)))],
@@ -580,15 +578,18 @@ itReports("IC0660", [
     "two uplinks",
     (f) => {
       addUplink(addMappedVlan(f)).add("az1.nb", "Logical_Router_Port", { name: "second" });
-      return setRouter(setGateways("second", "gw1")(f), 1, {
+      return setRouter(1, {
         ports: ["lr1-ts1", "lr1-ls1", "lr1-vlan", "second"],
-      });
+      })(setGateways("second", "gw1")(f));
     },
   ],
   ["the option on an uplink", (f) => setGateways("lr1-vlan", "gw1")(addUnmappedVlan(f))],
   [
     "a disabled option",
-    (f) => setPort(addUnmappedVlan(f), "lr1-vlan", { options: { "reside-on-redirect-chassis": "false" } }),
+    combine(
+      addUnmappedVlan,
+      setRouterPort(1, "lr1-vlan", { options: { "reside-on-redirect-chassis": "false" } }),
+    ),
   ],
   [
     "a switch without a localnet port",
@@ -598,24 +599,22 @@ itReports("IC0660", [
   ["a router that is not attached", (f) => detach(addUnmappedVlan(f))],
 ]);
 
-const addStraySnat = (f: Fixture) => addNat(addTwoGatewayPorts(f), 1, "snat", "192.0.2.5");
+const addStraySnat = combine(addTwoGatewayPorts, addNatAddresses(1, "snat", "192.0.2.5"));
 itReports("IC0623", [
   ["a rule without gateway_port", addStraySnat, "and the rule has no gateway_port"],
   [
     "a gateway_port without a chassis",
     (f) =>
-      setRouter(
+      setRouter(1, { ports: ["lr1-ts1", "lr1-ls1", "plain"] })(
         addStraySnat(f)
           .add("az1.nb", "Logical_Router_Port", { name: "plain" })
-          .set("az1.nb", "NAT", "row0", { gateway_port: "plain" }),
-        1,
-        { ports: ["lr1-ts1", "lr1-ls1", "plain"] },
+          .set("az1.nb", "NAT", "lr1-nat0", { gateway_port: "plain" }),
       ),
     "gateway_port is not a gateway port",
   ],
   ["a gateway router", (f) => pin(addStraySnat(f))],
   ["a router that is not attached", (f) => detach(addStraySnat(f))],
-  ["a router without gateway ports", (f) => addNat(f, 1, "snat", "192.0.2.5")],
+  ["a router without gateway ports", addNatAddresses(1, "snat", "192.0.2.5")],
 ]);
 
 itReports("IC0627", [
@@ -626,7 +625,7 @@ itReports("IC0627", [
   ["a switch without other zones", (f) => addTransitSnat({})(f).drop("ic.sb", "Port_Binding", "ts1-az2")],
   [
     "a rule that applies at another port",
-    (f) => addNat(setGateways("lr1-ls1", "gw1")(f), 1, "snat", "192.0.2.5"),
+    combine(setGateways("lr1-ls1", "gw1"), addNatAddresses(1, "snat", "192.0.2.5")),
   ],
 ]);
 itSuggests("IC0627", [
@@ -638,31 +637,24 @@ const LOCAL = route("10.8.0.0/16", "10.0.1.9");
 const OTHER_LOCAL = route("10.9.0.0/16", "10.0.1.9");
 const COPY = learned("10.8.0.0/16");
 itReports("IC0657", [
-  ["two copies", (f) => addRoutes(f, 1, LOCAL, LOCAL), /has 2 copies of route 10.8.0.0\/16 via 10.0.1.9$/],
-  [
-    "copies of two routes",
-    (f) => addRoutes(f, 1, LOCAL, LOCAL, OTHER_LOCAL, OTHER_LOCAL),
-    "(2 routes have copies)",
-  ],
+  ["two copies", addRoutes(1, LOCAL, LOCAL), /has 2 copies of route 10.8.0.0\/16 via 10.0.1.9$/],
+  ["copies of two routes", addRoutes(1, LOCAL, LOCAL, OTHER_LOCAL, OTHER_LOCAL), "(2 routes have copies)"],
   [
     "learned copies under an old controller",
-    (f) => addRoutes(f.runOvnController("az1", "23.03.1"), 1, COPY, COPY),
+    (f) => addRoutes(1, COPY, COPY)(f.runOvnController("az1", "23.03.1")),
     "; upgrade OVN's ovn-ic to ",
   ],
   [
     "static copies under an old controller",
-    (f) => addRoutes(f.runOvnController("az1", "23.03.1"), 1, LOCAL, LOCAL),
+    (f) => addRoutes(1, LOCAL, LOCAL)(f.runOvnController("az1", "23.03.1")),
     /via 10.0.1.9$/,
   ],
 ]);
 
 const FROM_LS1 = reroute("ip4.src == 10.0.1.0/24", "10.0.1.9");
-const divertWith =
-  (...others: Row[]): Scenario =>
-  (f) =>
-    addPolicies(f, 1, FROM_LS1, ...others);
+const divertWith = (...others: Row[]): Scenario => addPolicies(1, FROM_LS1, ...others);
 const learnMore = (f: Fixture, count: number) =>
-  addRoutes(f, 1, ...TOO_MANY.slice(0, count).map((prefix) => learned(prefix)));
+  addRoutes(1, ...TOO_MANY.slice(0, count).map((prefix) => learned(prefix)))(f);
 const SOURCE_ROUTE = route("10.0.1.13", "10.0.1.9", { policy: "src-ip" });
 const EXEMPTION =
   "lr-policy-add lr1 101 ip4.dst == 10.0.2.0/24 allow if this traffic is allowed to bypass 10.0.1.9";
@@ -673,11 +665,10 @@ itReports("IC0616", [
     "two policies and three networks",
     (f) =>
       addPolicies(
-        learnMore(f, 2),
         1,
         reroute("ip4.src == 10.0.1.0/25", "10.0.1.9"),
         reroute("ip4.src == 10.0.1.128/25", "10.0.1.9"),
-      ),
+      )(learnMore(f, 2)),
     /route to 10.0.2.0\/24 .*\(and 1 more policy, 2 more networks\)$/,
   ],
 ]);
@@ -687,34 +678,32 @@ itSuggests("IC0616", [
   ["a higher drop policy", divertWith({ priority: 102, match: "udp.dst == 7", action: "drop" }), EXEMPTION],
   ["a drop policy at the new priority", divertWith({ priority: 101, match: "udp.dst == 7", action: "drop" })],
   ["a reroute policy at the new priority", divertWith(reroute("ip4.dst == 192.0.2.1", "10.0.1.8", 101))],
-  ["the second highest priority", (f) => addPolicies(f, 1, { ...FROM_LS1, priority: 32766 }), / 32767 /],
-  ["the highest priority", (f) => addPolicies(f, 1, { ...FROM_LS1, priority: 32767 })],
-  ["20 networks", (f) => addPolicies(learnMore(f, 19), 1, FROM_LS1), ...twenty("10.0.1.9")],
-  ["21 networks", (f) => addPolicies(learnMore(f, 20), 1, FROM_LS1)],
-  [
-    "a src-ip route",
-    (f) => addRoutes(f, 1, SOURCE_ROUTE),
-    /lr1 1 ip4.dst == 10.0.2.0\/24 reroute 169.254.100.2 if/,
-  ],
+  ["the second highest priority", addPolicies(1, { ...FROM_LS1, priority: 32766 }), / 32767 /],
+  ["the highest priority", addPolicies(1, { ...FROM_LS1, priority: 32767 })],
+  ["20 networks", (f) => addPolicies(1, FROM_LS1)(learnMore(f, 19)), ...twenty("10.0.1.9")],
+  ["21 networks", (f) => addPolicies(1, FROM_LS1)(learnMore(f, 20))],
+  ["a src-ip route", addRoutes(1, SOURCE_ROUTE), /lr1 1 ip4.dst == 10.0.2.0\/24 reroute 169.254.100.2 if/],
   [
     "a src-ip route next to a policy",
-    (f) => addPolicies(addRoutes(f, 1, SOURCE_ROUTE), 1, { priority: 50, match: "udp", action: "allow" }),
+    combine(addRoutes(1, SOURCE_ROUTE), addPolicies(1, { priority: 50, match: "udp", action: "allow" })),
   ],
 ]);
 
-const useTable = (f: Fixture, port = "lr1-ls1") => setPort(f, port, { options: { route_table: "blue" } });
-const learnWithTable =
-  (...routes: Row[]): Scenario =>
-  (f) =>
-    addRoutes(useTable(setNorthd(f, "23.03.1")), 1, COPY, ...routes);
+const useTable = (f: Fixture, port = "lr1-ls1") =>
+  setRouterPort(1, port, { options: { route_table: "blue" } })(f);
+const learnWithTable = (...routes: Row[]): Scenario =>
+  combine(setRelease(1, "23.03.1"), useTable, addRoutes(1, COPY, ...routes));
 itReports("IC0617", [
   [
     "a table without a learned route",
     learnWithTable(),
     "port lr1-ls1 uses route table blue, which lacks router lr1's routes to other zones, e.g. 10.8.0.0/16",
   ],
-  ["a table if the release is unknown", (f) => addRoutes(useTable(f), 1, COPY)],
-  ["the table of a transit port", (f) => addRoutes(useTable(setNorthd(f, "23.03.1"), "lr1-ts1"), 1, COPY)],
+  ["a table if the release is unknown", combine(useTable, addRoutes(1, COPY))],
+  [
+    "the table of a transit port",
+    (f) => addRoutes(1, COPY)(useTable(setRelease(1, "23.03.1")(f), "lr1-ts1")),
+  ],
   ["a table with its own route to the network", learnWithTable({ ...LOCAL, route_table: "blue" })],
   [
     "a table with a route to the transit switch",
@@ -728,56 +717,49 @@ itReports("IC0617", [
 ]);
 
 itReports("IC0618", [
-  ["a shadowed route if the release is unknown", (f) => addRoutes(f, 1, route("10.0.2.0/24", "10.0.1.9"))],
+  ["a shadowed route if the release is unknown", addRoutes(1, route("10.0.2.0/24", "10.0.1.9"))],
   [
     "a shadowed discard route of an aggregate",
-    (f) => addRoutes(setNorthd(f, "25.03.1"), 1, route("10.0.2.0/24", "discard", AGGREGATE)),
+    combine(setRelease(1, "25.03.1"), addRoutes(1, route("10.0.2.0/24", "discard", AGGREGATE))),
   ],
 ]);
 
-const routeToAz2 = (f: Fixture) => addRoutes(f, 1, route("10.8.0.0/16", TO_AZ2));
+const routeToAz2 = addRoutes(1, route("10.8.0.0/16", TO_AZ2));
 itReports("IC0619", [
   [
     "two static routes once",
-    (f) => addRoutes(routeToAz2(f), 2, route("10.8.0.0/16", TO_AZ1, { _uuid: "back" })),
+    combine(routeToAz2, addRoutes(2, route("10.8.0.0/16", TO_AZ1, { _uuid: "back" }))),
     "(via 169.254.100.2) and zone az2 has a static route back",
   ],
   [
     "a learned route back",
-    (f) => addRoutes(routeToAz2(f), 2, learned("10.8.0.0/16", "static", { nexthop: TO_AZ1 })),
+    combine(routeToAz2, addRoutes(2, learned("10.8.0.0/16", "static", { nexthop: TO_AZ1 }))),
     "and also advertises it, so zone az2 routes it back",
   ],
-  ["a default route back", (f) => addRoutes(routeToAz2(f), 2, route("0.0.0.0/0", TO_AZ1))],
+  ["a default route back", combine(routeToAz2, addRoutes(2, route("0.0.0.0/0", TO_AZ1)))],
 ]);
 
 const MISSING = "169.254.100.9";
 itReports("IC0620", [
   [
     "two routes with one next hop",
-    (f) => addRoutes(f, 1, route("10.8.0.0/16", MISSING), route("10.9.0.0/16", MISSING)),
+    addRoutes(1, route("10.8.0.0/16", MISSING), route("10.9.0.0/16", MISSING)),
     "(and 1 more network) via 169.254.100.9 on ts1, but no port",
   ],
   [
     "a policy for a destination",
-    (f) => addPolicies(f, 1, reroute("ip4.dst == 10.8.0.0/16", MISSING)),
+    addPolicies(1, reroute("ip4.dst == 10.8.0.0/16", MISSING)),
     /routes 10.8.0.0\/16 via .* has that address$/,
   ],
-  [
-    "a policy for a protocol",
-    (f) => addPolicies(f, 1, reroute("udp", MISSING)),
-    "routes the traffic of policy ",
-  ],
-  [
-    "the unused next hop of an allow policy",
-    (f) => addPolicies(f, 1, { ...reroute("udp", MISSING), action: "allow" }),
-  ],
+  ["a policy for a protocol", addPolicies(1, reroute("udp", MISSING)), "routes the traffic of policy "],
+  ["the unused next hop of an allow policy", addPolicies(1, { ...reroute("udp", MISSING), action: "allow" })],
 ]);
 
-const isolate = (f: Fixture) => forgetRoutes(setOptions(f, 1, { "ic-route-learn": "false" }));
+const isolate = (f: Fixture) => forgetRoutes(setZoneOptions(1, { "ic-route-learn": "false" })(f));
 const unadvertise = (f: Fixture, n: 1 | 2) =>
-  setOptions(f, n, { "ic-route-adv": "false" }).drop("ic.sb", "Route", `az${n}`);
+  setZoneOptions(n, { "ic-route-adv": "false" })(f).drop("ic.sb", "Route", `az${n}`);
 const useStaticRoutes = (f: Fixture) =>
-  setOptions(unadvertise(isolate(f), 2), 2, { "ic-route-learn": "false" }).set(
+  setZoneOptions(2, { "ic-route-learn": "false" })(unadvertise(isolate(f), 2)).set(
     "az2.nb",
     "Logical_Router_Static_Route",
     "10.0.1.1/24",
@@ -799,12 +781,12 @@ itReports("IC0601", [
   ["a drained zone as a note", (f) => drainFixtureZone(f, 2), /^note in az2: .*: the zone is drained$/],
   [
     "a learned default route as sufficient",
-    (f) => addRoutes(forgetRoutes(unadvertise(f, 2)), 1, learned("0.0.0.0/0")),
+    (f) => addRoutes(1, learned("0.0.0.0/0"))(forgetRoutes(unadvertise(f, 2))),
     "note in az2",
   ],
   [
     "two zones with static routes",
-    (f) => addRoutes(unadvertise(useStaticRoutes(f), 1), 1, route("10.0.2.0/24", TO_AZ2)),
+    (f) => addRoutes(1, route("10.0.2.0/24", TO_AZ2))(unadvertise(useStaticRoutes(f), 1)),
   ],
   [
     "a missing static route back",
@@ -813,8 +795,10 @@ itReports("IC0601", [
   ],
   [
     "a default route that the other zone would not learn",
-    (f) =>
-      setOptions(addRoutes(f, 1, route("0.0.0.0/0", "10.0.1.9")), 1, { "ic-route-learn-default": "true" }),
+    combine(
+      addRoutes(1, route("0.0.0.0/0", "10.0.1.9")),
+      setZoneOptions(1, { "ic-route-learn-default": "true" }),
+    ),
   ],
   [
     "a peer without routes",
@@ -825,7 +809,7 @@ itReports("IC0601", [
   ["a zone that advertises nothing to a peer", (f) => asPeer(unadvertise(f, 1)), "note in az1"],
   [
     "a zone with static routes to a peer",
-    (f) => asPeer(addRoutes(unadvertise(f, 1), 1, route("10.0.2.0/24", TO_AZ2))),
+    (f) => asPeer(addRoutes(1, route("10.0.2.0/24", TO_AZ2))(unadvertise(f, 1))),
   ],
   ["a peer that a static route reaches", (f) => asPeer(routeToAz2(silencePeer(f)))],
 ]);
@@ -840,22 +824,24 @@ itReports("IC0656", [
   ["a zone to which no route is offered", (f) => unadvertise(isolate(f), 2)],
   ["a zone that waits for its controller", forgetRoutes],
   ["a zone with SNAT at its transit port", (f) => addTransitSnat({})(isolate(f))],
-  ["a zone that can reach a VIP on the transit switch", (f) => addVips(isolate(f), 2, "169.254.100.50:80")],
+  ["a zone that can reach a VIP on the transit switch", combine(isolate, addVips(2, "169.254.100.50:80"))],
 ]);
 
 itReports("IC0605", [
   [
     "an IPv6 network behind a port with only a link-local IPv6 address",
-    (f) =>
-      setPort(setPort(f, "lr1-ts1", { networks: ["169.254.100.1/24", "fe80::1/64"] }), "lr1-ls1", {
+    combine(
+      setRouterPort(1, "lr1-ts1", { networks: ["169.254.100.1/24", "fe80::1/64"] }),
+      setRouterPort(1, "lr1-ls1", {
         networks: ["fd01::1/64", "fd02::1/64"],
       }),
+    ),
     "(and 1 more route): port lr1-ts1 has no IPv6 address",
   ],
   [
     "an IPv4 network behind an IPv6 port",
     (f) =>
-      setPort(f, "lr1-ts1", { networks: ["fd00::1/64"] }).set("ic.sb", "Port_Binding", "ts1-az1", {
+      setRouterPort(1, "lr1-ts1", { networks: ["fd00::1/64"] })(f).set("ic.sb", "Port_Binding", "ts1-az1", {
         address: "aa:aa:aa:aa:aa:01 fd00::1/64",
       }),
     "port lr1-ts1 has no IPv4 address",

@@ -4,9 +4,9 @@ import type { DoctorReport } from "#analysis/doctor/index";
 import { applyMutes, DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
 import { DeploymentState } from "#deployment/state/deployment-state";
+import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 import { labelToUuid } from "#test/harness/memory/fixture-database";
 import { buildUnreachable } from "#test/unit/deployment/state/dump-fixtures";
-import { DeploymentFixture } from "./deployment-fixture.ts";
 
 const diagnose = (dumps: DeploymentDumps): DoctorReport =>
   runChecks(new DeploymentState(dumps), DOCTOR_CHECKS);

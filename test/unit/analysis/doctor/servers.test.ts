@@ -5,10 +5,10 @@ import type { DoctorFinding } from "#analysis/doctor/index";
 import { DOCTOR_CHECKS, getCheck, runChecks } from "#analysis/doctor/index";
 import { isDatabaseDump } from "#deployment/state/database-dump";
 import { DeploymentState } from "#deployment/state/deployment-state";
+import { DeploymentFixture, DUMP_TIME } from "#test/harness/analysis/deployment-fixture";
 import { nextUuid } from "#test/unit/deployment/state/dump-fixtures";
 import type { ExpectedFinding } from "./cases/mutations.ts";
 import { listFindings } from "./cases/mutations.ts";
-import { DeploymentFixture, DUMP_TIME } from "./deployment-fixture.ts";
 
 const { icSb, ...others } = new DeploymentFixture().dumps;
 if (!isDatabaseDump(icSb) || icSb.probe === undefined) throw new Error("not captured");

@@ -3,20 +3,13 @@
 import { expect, test } from "vitest";
 import { checkRows, subtractFindings } from "#analysis/doctor/diagnose-change";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
-import { DeploymentState } from "#deployment/state/deployment-state";
 import { planChange } from "#operations/pipeline/index";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
+import { buildDeployment, forgetRoutes, setZoneOptions } from "#test/harness/analysis/fixture-mutations";
 import { listEditsBetween } from "#test/unit/operations/pipeline/state-edits";
-import type { FixtureMutation } from "./cases/mutations.ts";
-import { forgetRoutes, setPortOptions, setZoneOptions } from "./cases/mutations.ts";
+import { setPortOptions } from "./cases/mutations.ts";
 import { addBgpRoute, addKubeOvnPolicies } from "./cases/route-conflicts.ts";
 import { addTransitSnat, failOver, setGateways } from "./cases/traffic-loss.ts";
-import { DeploymentFixture } from "./deployment-fixture.ts";
-
-function buildDeployment(...mutations: readonly FixtureMutation[]): DeploymentState {
-  const fixture = new DeploymentFixture();
-  for (const mutate of mutations) mutate(fixture);
-  return new DeploymentState(fixture.dumps);
-}
 
 const diagnose = (...mutations: readonly FixtureMutation[]) =>
   runChecks(buildDeployment(...mutations), DOCTOR_CHECKS).findings;
@@ -77,7 +70,7 @@ const deleteTransitSwitch: FixtureMutation = (fixture) => {
       .drop(`az${n}.sb`, "Datapath_Binding", "ts1");
 };
 
-const filterGateway = setZoneOptions({ "ic-encap-filter": "10.1.0.0/16" });
+const filterGateway = setZoneOptions(1, { "ic-encap-filter": "10.1.0.0/16" });
 
 const removeFilteredGateway: FixtureMutation = (fixture) =>
   fixture
@@ -127,13 +120,13 @@ test.each<[string, string, string[], FixtureMutation[]]>([
     "two mistakes in one row",
     "IC0506",
     ["warning", "warning"],
-    [setZoneOptions({ "ic-strict": "yes", "ic-max-routes": "many" })],
+    [setZoneOptions(1, { "ic-strict": "yes", "ic-max-routes": "many" })],
   ],
   [
     "two disabled options",
     "IC0601",
     ["warning", "warning"],
-    [setZoneOptions({ "ic-route-adv": "false", "ic-route-learn": "false" }), forgetRoutes],
+    [setZoneOptions(1, { "ic-route-adv": "false", "ic-route-learn": "false" }), forgetRoutes],
   ],
   ["a learned route next to a BGP route", "IC0614", ["warning"], [addBgpRoute("10.0.2.0/24")]],
   ["a backup for a BGP route", "IC0614", [], [addBgpRoute("10.0.2.1/24")]],
@@ -149,9 +142,14 @@ test.each<[string, string, string[], FixtureMutation[]]>([
     "SNAT in a drained zone",
     "IC0627",
     [],
-    [addTransitSnat({}), setZoneOptions({ "ovn-ic-drained": "true", "ic-route-adv": "false" })],
+    [addTransitSnat({}), setZoneOptions(1, { "ovn-ic-drained": "true", "ic-route-adv": "false" })],
   ],
-  ["a key for every datapath but none to spare", "IC0802", ["warning"], [setZoneOptions({ max_tunid: "2" })]],
+  [
+    "a key for every datapath but none to spare",
+    "IC0802",
+    ["warning"],
+    [setZoneOptions(1, { max_tunid: "2" })],
+  ],
 ])("%s: %s reports %j", (_, code, severities, mutations) => {
   const findings = diagnose(...mutations).filter((finding) => finding.code === code);
   expect(findings.map(({ severity }) => severity)).toEqual(severities);

@@ -10,9 +10,9 @@ import {
 import { attributeFindings } from "#analysis/status/attribution";
 import { formatGatewayDrainOption } from "#core/model/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
-import type { FixtureMutation } from "./cases/mutations.ts";
+import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import { addOtherTenantPort, nbUuid, noChange } from "./cases/mutations.ts";
-import { DeploymentFixture } from "./deployment-fixture.ts";
 
 /** Returns the commands that a check suggests, and asserts that `doctor --fix` would not apply them. */
 function listManualCommands(fixture: DeploymentFixture, code: string): string[] {

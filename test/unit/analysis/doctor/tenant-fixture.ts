@@ -1,7 +1,8 @@
 /** Extends the healthy deployment with further tenants, each with a transit switch and a router in both zones. */
+
+import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 import { labelToUuid } from "#test/harness/memory/fixture-database";
 import { addChassis } from "#test/unit/deployment/gateway-mutations";
-import { DeploymentFixture } from "./deployment-fixture.ts";
 
 const TRANSIT_KEY_BASE = 16711681;
 

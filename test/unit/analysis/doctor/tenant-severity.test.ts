@@ -3,14 +3,13 @@ import { expect, test } from "vitest";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { computeStatus } from "#analysis/status/status";
 import { DeploymentState } from "#deployment/state/deployment-state";
+import type { ChainedMutation } from "#test/harness/analysis/fixture-mutations";
 import { listZoneViews } from "#test/harness/analysis/zone-view";
 import { addAcl, addPolicy, addRoutedNetworks, setRoutes } from "../reachability/fixtures.ts";
 import { createDeploymentWithVms } from "../trace/fixtures.ts";
-import type { DeploymentFixture } from "./deployment-fixture.ts";
 
-type Mutation = (fixture: DeploymentFixture) => DeploymentFixture;
-
-const buildDeployment = (mutate: Mutation) => new DeploymentState(mutate(createDeploymentWithVms()).dumps);
+const buildDeployment = (mutate: ChainedMutation) =>
+  new DeploymentState(mutate(createDeploymentWithVms()).dumps);
 
 /** Lists the findings that break paths. */
 function listCauses(deployment: DeploymentState): string[] {
@@ -21,11 +20,11 @@ function listCauses(deployment: DeploymentState): string[] {
 
 /** Reroutes the matching packets of lr1 to a host that does not exist. */
 const divert =
-  (match: string): Mutation =>
+  (match: string): ChainedMutation =>
   (fixture) =>
     addPolicy(fixture, { match, action: "reroute", nexthops: ["10.0.1.99"] });
 
-const addSnat: Mutation = (fixture) =>
+const addSnat: ChainedMutation = (fixture) =>
   fixture
     .add("az1.nb", "NAT", {
       _uuid: "snat",
@@ -35,11 +34,12 @@ const addSnat: Mutation = (fixture) =>
     })
     .set("az1.nb", "Logical_Router", "lr1", { nat: ["snat"] });
 
-const addSecondNetwork: Mutation = (fixture) => addRoutedNetworks(fixture, ["10.7.0.0/24"]);
+const addSecondNetwork: ChainedMutation = (fixture) => addRoutedNetworks(fixture, ["10.7.0.0/24"]);
 
-const divertOneNetwork: Mutation = (fixture) => divert("ip4.dst == 10.7.0.0/24")(addSecondNetwork(fixture));
+const divertOneNetwork: ChainedMutation = (fixture) =>
+  divert("ip4.dst == 10.7.0.0/24")(addSecondNetwork(fixture));
 
-test.each<[string, string[], Mutation]>([
+test.each<[string, string[], ChainedMutation]>([
   [
     "a policy that diverts all traffic to a router",
     ["error tenant route-overridden"],

@@ -8,9 +8,9 @@ import type { TunnelCause } from "#core/model/gateways/tunnel-record";
 import { formatTunnelRecord, TUNNEL_RECORD_KEY } from "#core/model/gateways/tunnel-record";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
 import { DeploymentState } from "#deployment/state/deployment-state";
-import type { FixtureMutation } from "./cases/mutations.ts";
+import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import { down, dropReplies, NOW, up } from "./cases/tunnels.ts";
-import { DeploymentFixture } from "./deployment-fixture.ts";
 import { buildTenantFixture } from "./tenant-fixture.ts";
 
 const MINUTE_MS = 60_000;

@@ -11,22 +11,22 @@ import { buildTopology } from "#analysis/topology/build-topology";
 import { DRAIN_PRIORITY_KEY, SAVED_PRIORITY_KEY } from "#core/schema/keys/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { findDownTunnelWarnings } from "#operations/pipeline/plan/attachment-warnings";
+import { DeploymentFixture, UNRESPONSIVE } from "#test/harness/analysis/deployment-fixture";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
+import { combine } from "#test/harness/analysis/fixture-mutations";
 import { followChange } from "#test/harness/analysis/loss-agreement";
 import { addBfdPeer, addChassis, assign, drain, setEncapType } from "#test/unit/deployment/gateway-mutations";
 import { addPolicy } from "../reachability/fixtures.ts";
 import { addVms, createDeploymentWithVms, runTrace, summarizeVerdict } from "../trace/fixtures.ts";
-import type { FixtureMutation } from "./cases/mutations.ts";
 import { addAssertion } from "./cases/ports.ts";
 import { down, NOW, record, up } from "./cases/tunnels.ts";
-import { DeploymentFixture, UNRESPONSIVE } from "./deployment-fixture.ts";
 import { buildTenantFixture, releasePort } from "./tenant-fixture.ts";
 
 const MINUTE_MS = 60_000;
 const CUT = record("gw1", [down("gw2")]);
 
 function build(mutations: readonly FixtureMutation[], fixture = createDeploymentWithVms()): DeploymentState {
-  for (const mutate of mutations) mutate(fixture);
-  return new DeploymentState(fixture.dumps);
+  return new DeploymentState(combine(...mutations)(fixture).dumps);
 }
 
 function listCauses(deployment: DeploymentState): string[] {

@@ -7,8 +7,8 @@ import {
 } from "#analysis/doctor/baseline/value-changes";
 import { DeploymentState, getTable } from "#deployment/state/deployment-state";
 import { REDACTED } from "#deployment/state/redact";
+import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 import { nbUuid } from "./cases/mutations.ts";
-import { DeploymentFixture } from "./deployment-fixture.ts";
 
 const TABLE = "Logical_Router_Port";
 

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { isDatabaseDump } from "#deployment/state/database-dump";
 import { DeploymentState } from "#deployment/state/deployment-state";
-import { DeploymentFixture } from "./deployment-fixture.ts";
+import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 
 /**
  * Returns two booleans: whether a check reports a finding without `verbose`, and whether the check reports a

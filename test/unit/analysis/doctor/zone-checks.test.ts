@@ -1,28 +1,25 @@
 // Tests the conditions, the messages and the fixes of the checks of zones, gateways, stale rows and filters.
 import { expect, test } from "vitest";
 import { WRITE_CONFLICT_KEY } from "#core/schema/keys/index";
-import { labelToUuid } from "#test/harness/memory/fixture-database";
-import { addChassis, assign } from "#test/unit/deployment/gateway-mutations";
-import { drainFixtureZone } from "./cases/load-balancers.ts";
-import { forgetRoutes, nbUuid } from "./cases/mutations.ts";
-import type { Row, Scenario } from "./check-tables.ts";
+import type { DeploymentFixture as Fixture, Row } from "#test/harness/analysis/deployment-fixture";
+import { STOPPED, UNRESPONSIVE } from "#test/harness/analysis/deployment-fixture";
 import {
   addRoutes,
   advertise,
-  asPeer,
-  itReports,
-  itSuggests,
-  learned,
-  listRawFindings,
-  mutate,
+  combine,
+  forgetRoutes,
   route,
-  setNorthd,
-  setOptions,
-  setPort,
+  setRelease,
   setRouter,
-} from "./check-tables.ts";
-import type { DeploymentFixture as Fixture } from "./deployment-fixture.ts";
-import { STOPPED, UNRESPONSIVE } from "./deployment-fixture.ts";
+  setRouterPort,
+  setZoneOptions,
+} from "#test/harness/analysis/fixture-mutations";
+import { labelToUuid } from "#test/harness/memory/fixture-database";
+import { addChassis, assign } from "#test/unit/deployment/gateway-mutations";
+import { drainFixtureZone } from "./cases/load-balancers.ts";
+import { nbUuid } from "./cases/mutations.ts";
+import type { Scenario } from "./check-tables.ts";
+import { asPeer, itReports, itSuggests, learned, listRawFindings } from "./check-tables.ts";
 
 const unregisterGateway = (f: Fixture, name = "gw1") =>
   f.drop("ic.sb", "Gateway", name).drop("ic.sb", "Encap", name);
@@ -55,12 +52,12 @@ itReports("IC0101", [
   ["a zone without chassis", deleteChassis, "(no chassis found)"],
   [
     "an assigned chassis that SB lacks",
-    (f) => mutate(deleteChassis(f), assign("gw1"), addHypervisor),
+    combine(deleteChassis, assign("gw1"), addHypervisor),
     "(missing from its SB: gw1)",
   ],
   [
     "an assigned chassis that is not a gateway",
-    (f) => mutate(demoteGateway(f), assign("gw1")),
+    combine(demoteGateway, assign("gw1")),
     "(no chassis sets ovn-is-interconn)",
   ],
   [
@@ -72,12 +69,8 @@ itReports("IC0101", [
 ]);
 test.each<[string, Scenario, boolean]>([
   ["one chassis", demoteGateway, true],
-  ["two chassis", (f) => mutate(demoteGateway(f), addHypervisor), false],
-  [
-    "two chassis of which one is assigned",
-    (f) => mutate(demoteGateway(f), addHypervisor, assign("gw1")),
-    true,
-  ],
+  ["two chassis", combine(demoteGateway, addHypervisor), false],
+  ["two chassis of which one is assigned", combine(demoteGateway, addHypervisor, assign("gw1")), true],
 ])("IC0101 names a host only if it need not choose: %s", (_, scenario, isNamed) => {
   const [finding] = listRawFindings("IC0101", scenario);
   expect(finding?.fix.map(({ host }) => /host1|hv8/.test(host ?? ""))).toEqual([isNamed]);
@@ -90,7 +83,7 @@ const NOT_REGISTERED = "gateway gw1 is not registered; the controller is stopped
 itReports("IC0107", [
   [
     "two unregistered gateways",
-    (f) => mutate(unregisterGateway(f), addChassis("gw3", "unregistered")),
+    combine(unregisterGateway, addChassis("gw3", "unregistered")),
     " (and 1 more gateway) is not registered",
   ],
   [
@@ -143,7 +136,7 @@ itSuggests("IC0205", [
   ["an impaired controller", (f) => f.setLiveness("az1", { controller: IMPAIRED }), /^(?!.*restart_ic)/],
 ]);
 
-const addNetwork = (f: Fixture) => addRoutes(f, 1, route("10.8.0.0/16", "10.0.1.9"));
+const addNetwork = addRoutes(1, route("10.8.0.0/16", "10.0.1.9"));
 const runOwnController = (f: Fixture) =>
   addNetwork(f).setLiveness("az1", { activeController: "ovn-ic-tools" });
 const recordConflict = (f: Fixture) =>
@@ -156,7 +149,7 @@ itReports("IC0206", [
   ],
   [
     "two changes",
-    (f) => addRoutes(f, 1, route("10.8.0.0/16", "10.0.1.9"), route("10.9.0.0/16", "10.0.1.9")),
+    addRoutes(1, route("10.8.0.0/16", "10.0.1.9"), route("10.9.0.0/16", "10.0.1.9")),
     /2 pending changes: .*, and 1 more$/,
   ],
   ["a stopped controller's change", (f) => addNetwork(f).stopController("az1"), "1 pending change"],
@@ -361,26 +354,26 @@ itReports("IC0219", [
 const advertiseStale =
   (count: number): Scenario =>
   (f) =>
-    Array.from({ length: count }).reduce<Fixture>((next, _, i) => advertise(next, 1, `10.8.${i}.0/24`), f);
+    Array.from({ length: count }).reduce<Fixture>((next, _, i) => advertise(1, `10.8.${i}.0/24`)(next), f);
 itSuggests("IC0703", [
   ["20 routes", advertiseStale(20), ...Array<RegExp>(20).fill(/destroy Route/)],
   ["21 routes", advertiseStale(21), "sync --once"],
 ]);
 
-const addDeadRoute = (f: Fixture) =>
-  addRoutes(f, 1, learned("10.8.0.0/16", "static", { nexthop: "169.254.100.9" }));
+const addDeadRoute = addRoutes(1, learned("10.8.0.0/16", "static", { nexthop: "169.254.100.9" }));
 itSuggests("IC0701", [
   ["a route from a peer", (f) => asPeer(addDeadRoute(f)), "if zone az2 no longer has this network"],
   [
     "a route that two routers share",
-    (f) => addDeadRoute(f).add("az1.nb", "Logical_Router", { name: "lr9", static_routes: ["row0"] }),
+    (f) =>
+      addDeadRoute(f).add("az1.nb", "Logical_Router", { name: "lr9", static_routes: ["lr1-static_routes0"] }),
   ],
 ]);
 
 const addRemoteChassis = (f: Fixture, ...names: string[]) =>
   names.reduce(
     (next, name) =>
-      mutate(next, addChassis(name, "hypervisor")).set("az1.sb", "Chassis", name, {
+      combine(addChassis(name, "hypervisor"))(next).set("az1.sb", "Chassis", name, {
         other_config: { "is-remote": "true" },
       }),
     f,
@@ -434,8 +427,8 @@ itSuggests("IC0704", [
   ],
 ]);
 
-const filter = (f: Fixture, options: Row) => setPort(f, "lr1-ts1", { options });
-const addIpv6Network = (f: Fixture) => setPort(f, "lr1-ls1", { networks: ["10.0.1.1/24", "fd01::1/64"] });
+const filter = (f: Fixture, options: Row) => setRouterPort(1, "lr1-ts1", { options })(f);
+const addIpv6Network = setRouterPort(1, "lr1-ls1", { networks: ["10.0.1.1/24", "fd01::1/64"] });
 itReports("IC0501", [
   [
     "two invalid entries",
@@ -466,26 +459,29 @@ itReports("IC0503", [
   ],
   [
     "an IPv4 list that blocks learning",
-    (f) => filter(advertise(f, 2, "fd02::/64"), { "ic-route-filter-learn": "10.0.0.0/8" }),
+    (f) => filter(advertise(2, "fd02::/64")(f), { "ic-route-filter-learn": "10.0.0.0/8" }),
     "blocks all IPv6 routes, e.g. fd02::/64",
   ],
   [
     "an IPv4 list if only the zone has IPv6 routes",
-    (f) => filter(advertise(f, 1, "fd01::/64"), { "ic-route-filter-learn": "10.0.0.0/8" }),
+    (f) => filter(advertise(1, "fd01::/64")(f), { "ic-route-filter-learn": "10.0.0.0/8" }),
   ],
   [
     "a list that the router's list completes",
     (f) =>
-      setRouter(filter(addIpv6Network(f), { "ic-route-filter-adv": "10.0.0.0/8" }), 1, {
+      setRouter(1, {
         options: { "ic-route-filter-adv": "fd00::/8" },
-      }),
+      })(filter(addIpv6Network(f), { "ic-route-filter-adv": "10.0.0.0/8" })),
   ],
 ]);
 const UNUSED_LIST = { "ic-route-denylist": "192.168.0.0/16" };
 itReports("IC0504", [
-  ["a zone that does not learn", (f) => setOptions(f, 1, { ...UNUSED_LIST, "ic-route-learn": "false" })],
-  ["a zone that does not advertise", (f) => setOptions(f, 1, { ...UNUSED_LIST, "ic-route-adv": "false" })],
-  ["a zone to which no route is offered", (f) => setOptions(f, 1, UNUSED_LIST).drop("ic.sb", "Route", "az2")],
+  ["a zone that does not learn", setZoneOptions(1, { ...UNUSED_LIST, "ic-route-learn": "false" })],
+  ["a zone that does not advertise", setZoneOptions(1, { ...UNUSED_LIST, "ic-route-adv": "false" })],
+  [
+    "a zone to which no route is offered",
+    (f) => setZoneOptions(1, UNUSED_LIST)(f).drop("ic.sb", "Route", "az2"),
+  ],
   [
     "only the unused one of two lists on a port",
     (f) => filter(f, { "ic-route-deny-adv": "10.0.1.0/24", "ic-route-deny-learn": "192.168.0.0/16" }),
@@ -494,9 +490,9 @@ itReports("IC0504", [
   [
     "only the unused one of two rows",
     (f) =>
-      setRouter(filter(f, { "ic-route-deny-learn": "10.0.2.0/24" }), 1, {
+      setRouter(1, {
         options: { "ic-route-deny-learn": "192.168.0.0/16" },
-      }),
+      })(filter(f, { "ic-route-deny-learn": "10.0.2.0/24" })),
     "on lr1 currently",
   ],
 ]);
@@ -525,20 +521,19 @@ const denyLearning = (f: Fixture) => filter(forgetRoutes(f), { "ic-route-deny-le
 itReports("IC0508", [
   [
     "two blocked routes",
-    (f) => advertise(denyLearning(f), 2, "10.8.0.0/16"),
+    combine(denyLearning, advertise(2, "10.8.0.0/16")),
     /10.0.2.0\/24.* \(and 1 more route\): blocked by ic-route-deny-learn=10.0.0.0\/8, so the router does not learn any routes$/,
   ],
-  ["a filter that accepts one route", (f) => advertise(denyLearning(f), 2, "172.16.0.0/16")],
+  ["a filter that accepts one route", combine(denyLearning, advertise(2, "172.16.0.0/16"))],
   ["a drained zone", (f) => drainFixtureZone(denyLearning(f), 1)],
-  ["a zone that does not learn", (f) => setOptions(denyLearning(f), 1, { "ic-route-learn": "false" })],
+  ["a zone that does not learn", combine(denyLearning, setZoneOptions(1, { "ic-route-learn": "false" }))],
   [
     "a router with static routes",
     (f) =>
       addRoutes(
-        denyLearning(f).drop("az1.nb", "Logical_Router_Static_Route"),
         1,
         route("10.0.2.0/24", "169.254.100.2"),
-      ),
+      )(denyLearning(f).drop("az1.nb", "Logical_Router_Static_Route")),
   ],
   ["an invalid allow list", (f) => filter(forgetRoutes(f), { "ic-route-filter-learn": "x" })],
   ["a zone that filters only its uplink network", (f) => addUplink(denyAdvertising(f))],
@@ -561,38 +556,38 @@ const runOldOvn = (f: Fixture) => f.runOvnController("az1", "23.03.1");
 itReports("IC0511", [
   [
     "an option of a newer release",
-    (f) => setOptions(runOldOvn(f), 1, UNUSED_LIST),
+    combine(runOldOvn, setZoneOptions(1, UNUSED_LIST)),
     "requires ovn-ic-tools or OVN 24.09",
   ],
   [
     "an option that OVN lacks",
-    (f) => setOptions(runOldOvn(f), 1, { "ic-strict": "true" }),
+    combine(runOldOvn, setZoneOptions(1, { "ic-strict": "true" })),
     /requires ovn-ic-tools$/,
   ],
-  ["an option that is false", (f) => setOptions(runOldOvn(f), 1, { "ic-strict": "False" })],
+  ["an option that is false", combine(runOldOvn, setZoneOptions(1, { "ic-strict": "False" }))],
 ]);
 itReports("IC0506", [
   [
     "a misspelled option",
-    (f) => setOptions(f, 1, { "ic-route-lern": "true" }),
+    setZoneOptions(1, { "ic-route-lern": "true" }),
     /\(did you mean ic-route-learn\?\)$/,
   ],
   [
     "an option without a similar one",
-    (f) => setOptions(f, 1, { "ic-route-something-entirely-new": "1" }),
+    setZoneOptions(1, { "ic-route-something-entirely-new": "1" }),
     /unknown option ic-route-something-entirely-new=1$/,
   ],
   [
     "an option of a future release",
-    (f) => setOptions(setNorthd(f, "99.03.0"), 1, { "ic-route-lern": "true" }),
+    combine(setRelease(1, "99.03.0"), setZoneOptions(1, { "ic-route-lern": "true" })),
     "newer than this program and may support it",
   ],
 ]);
 itReports("IC0912", [
-  ["an IPv4 deny list", (f) => setOptions(runOldOvn(f), 1, { "ic-route-blacklist": "10.9.0.0/16" })],
+  ["an IPv4 deny list", combine(runOldOvn, setZoneOptions(1, { "ic-route-blacklist": "10.9.0.0/16" }))],
   [
     "an IPv6 deny list",
-    (f) => setOptions(runOldOvn(f), 1, { "ic-route-blacklist": "fd00::/64" }),
+    combine(runOldOvn, setZoneOptions(1, { "ic-route-blacklist": "fd00::/64" })),
     "if ovn-ic is from the same release, it matches IPv6",
   ],
 ]);

@@ -3,9 +3,10 @@ import { expect, test } from "vitest";
 import { findChangeCause } from "#analysis/events/causes";
 import { compareDeployments } from "#analysis/events/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
-import type { FixtureMutation } from "../doctor/cases/mutations.ts";
-import { forgetRoutes, noChange, setZoneOptions } from "../doctor/cases/mutations.ts";
-import { DeploymentFixture } from "../doctor/deployment-fixture.ts";
+import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
+import { forgetRoutes, setZoneOptions } from "#test/harness/analysis/fixture-mutations";
+import { noChange } from "../doctor/cases/mutations.ts";
 
 function listReasons(kind: string, before: DeploymentFixture, after: DeploymentFixture) {
   const now = new DeploymentState(after.dumps);
@@ -22,7 +23,7 @@ const withdrawRoute = (fixture: DeploymentFixture) => fixture.drop("ic.sb", "Rou
 
 test.each<[string, string | null, FixtureMutation]>([
   ["its network is deleted", "no-source", setNetworks("lr1-ls1", [])],
-  ["advertising is disabled", "advertising-off", setZoneOptions({ "ic-route-adv": "false" })],
+  ["advertising is disabled", "advertising-off", setZoneOptions(1, { "ic-route-adv": "false" })],
   ["the rules still advertise it", null, noChange],
 ])("an advertised route that is removed while %s has the reason %s", (_, reason, mutate) => {
   const after = new DeploymentFixture().drop("ic.sb", "Route", "az1");
@@ -32,7 +33,7 @@ test.each<[string, string | null, FixtureMutation]>([
 
 test.each<[string, string | null, FixtureMutation]>([
   ["no zone advertises it", "withdrawn", withdrawRoute],
-  ["learning is disabled", "learning-off", setZoneOptions({ "ic-route-learn": "false" })],
+  ["learning is disabled", "learning-off", setZoneOptions(1, { "ic-route-learn": "false" })],
   [
     "no transit port leads to its next hop",
     "no-transit-port",

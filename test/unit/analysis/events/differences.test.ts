@@ -2,12 +2,20 @@
 import { expect, test } from "vitest";
 import { buildChangeEvents, ChangeTracker, compareDeployments } from "#analysis/events/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
+import {
+  addOwnRoute,
+  buildFixture,
+  forgetRoutes,
+  setRouter,
+  setRouterPort,
+  setZoneOptions,
+} from "#test/harness/analysis/fixture-mutations";
 import { labelToUuid } from "#test/harness/memory/fixture-database";
 import { buildUnreachable } from "#test/unit/deployment/state/dump-fixtures";
 import { aggregateInAz2 } from "../doctor/cases/aggregates.ts";
-import type { FixtureMutation } from "../doctor/cases/mutations.ts";
-import { forgetRoutes, nbUuid, setPortOptions, setZoneOptions } from "../doctor/cases/mutations.ts";
-import { addOwnRoute, buildFixture, loadAz1, setRouter, setRouterPort } from "../fixes/fix-fixtures.ts";
+import { nbUuid, setPortOptions } from "../doctor/cases/mutations.ts";
+import { loadAz1 } from "../fixes/fix-fixtures.ts";
 
 const before = loadAz1().deployment;
 const compareTo = (...mutations: FixtureMutation[]) =>
@@ -35,7 +43,7 @@ test.each<[string[], FixtureMutation]>([
     ["az1: option ipsec added: true"],
     (fixture) => fixture.set("az1.nb", "NB_Global", "az1", { ipsec: true }),
   ],
-  [["az1: option ic-route-adv changed: false"], setZoneOptions({ "ic-route-adv": "false" })],
+  [["az1: option ic-route-adv changed: false"], setZoneOptions(1, { "ic-route-adv": "false" })],
   [
     ["null: transit router tr1 added: "],
     (fixture) => fixture.add("ic.nb", "Transit_Router", { name: "tr1" }),
@@ -118,7 +126,7 @@ test("the tracker reports a gateway whose encapsulation has changed once, and on
 });
 
 test("the tracker reports the routes of a renamed router, although their rows are not marked", () => {
-  const now = loadAz1(setRouter({ _uuid: "lr1", name: "edge" })).deployment;
+  const now = loadAz1(setRouter(1, { _uuid: "lr1", name: "edge" })).deployment;
   expect(new ChangeTracker(before).takeDifferences(now)).toMatchObject([
     { change: "added", resources: [{ router: "edge" }] },
     { change: "removed", resources: [{ router: "lr1" }] },
@@ -180,13 +188,18 @@ test.each<[string, string, FixtureMutation[], object | undefined]>([
   [
     "a denied network",
     "169.254.100.2",
-    [forgetRoutes, setRouterPort("lr1-ts1", { options: { "ic-route-deny-learn": "10.0.0.0/8" } })],
+    [forgetRoutes, setRouterPort(1, "lr1-ts1", { options: { "ic-route-deny-learn": "10.0.0.0/8" } })],
     {
       reason: "deny-list",
       decidedBy: expect.objectContaining({ uuid: nbUuid("Logical_Router_Port", "lr1-ts1") }),
     },
   ],
-  ["a router that no longer exists", "169.254.100.2", [setRouter({ _uuid: "lr1", name: "edge" })], undefined],
+  [
+    "a router that no longer exists",
+    "169.254.100.2",
+    [setRouter(1, { _uuid: "lr1", name: "edge" })],
+    undefined,
+  ],
 ])("explains the removal of a learned route with %s", (_, nexthop, mutations, cause) => {
   const resources = [{ name: `10.0.2.1/24 via ${nexthop} in lr1`, prefix: "10.0.2.1/24", router: "lr1" }];
   const { deployment } = loadAz1(...mutations);

@@ -4,9 +4,9 @@ import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { explainRoute, findBlockingOption, listRoutes } from "#analysis/explain/index";
 import { formatRouteVerdict, suggestRouteCommands } from "#commands/icctl/format/route-explanation";
 import { DeploymentState } from "#deployment/state/deployment-state";
+import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 import { addLocalRoute, aggregateInAz2, rejectInAz1 } from "../doctor/cases/aggregates.ts";
 import { nbUuid } from "../doctor/cases/mutations.ts";
-import { DeploymentFixture } from "../doctor/deployment-fixture.ts";
 import { createDeploymentWithVms } from "../trace/fixtures.ts";
 
 const build = (prefix?: string) => aggregateInAz2(new DeploymentFixture(), prefix);

@@ -13,6 +13,7 @@ import { RECONCILERS } from "#core/sync/reconcilers/index";
 import { advertisedRouteReconciler } from "#core/sync/reconcilers/routes/advertised-routes";
 import { learnedRouteReconciler } from "#core/sync/reconcilers/routes/learned-routes";
 import { DeploymentState } from "#deployment/state/deployment-state";
+import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 import {
   collectRouteEvaluations,
   findFixableEvaluations,
@@ -28,7 +29,6 @@ import { ChangeGenerator } from "#test/unit/core/sync/reconcilers/random/change-
 import { generateInitialRows } from "#test/unit/core/sync/reconcilers/random/initial-state";
 import { OperationConverter } from "#test/unit/core/sync/reconcilers/random/operation-converter";
 import { RandomSource } from "#test/unit/core/sync/reconcilers/random/random-source";
-import { DeploymentFixture } from "../doctor/deployment-fixture.ts";
 
 const SEED_COUNT = Number(process.env.OVSDB_TEST_WORLDS ?? 15);
 const CHANGES = 15;

@@ -4,8 +4,9 @@ import { explainRoute } from "#analysis/explain/index";
 import { suggestRouteCommands } from "#commands/icctl/format/route-explanation";
 import type { RowRef } from "#core/model/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
-import { nbUuid, setPortOptions, setZoneOptions } from "../doctor/cases/mutations.ts";
-import { DeploymentFixture } from "../doctor/deployment-fixture.ts";
+import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
+import { setZoneOptions } from "#test/harness/analysis/fixture-mutations";
+import { nbUuid, setPortOptions } from "../doctor/cases/mutations.ts";
 
 /** Returns the advice for the traffic from az1 to az2's network, to which az1 has no route. */
 function advise(fixture: DeploymentFixture, owner: RowRef | null = null): string[] {
@@ -33,11 +34,11 @@ const stopAdvertising = (fixture: DeploymentFixture) =>
     .drop("ic.sb", "Route", "az2")
     .set("az2.nb", "NB_Global", "az2", { options: { "ic-route-adv": "false" } });
 
-const stopLearning = setZoneOptions({ "ic-route-learn": "false" });
+const stopLearning = setZoneOptions(1, { "ic-route-learn": "false" });
 
 test.each([
   [
-    setZoneOptions({ "ic-route-denylist": "172.16.0.0/12,10.0.0.0/8" }),
+    setZoneOptions(1, { "ic-route-denylist": "172.16.0.0/12,10.0.0.0/8" }),
     "all advertised and learned routes within 10.0.0.0/8, on every router of the zone",
   ],
   [

@@ -4,7 +4,7 @@ import { needsAllRoutes, selectRelatedPrefixes } from "#analysis/explain/index";
 import { findNearbyPrefixes, resolveQueryNetwork } from "#analysis/explain/prefix-lookup";
 import { findSubnets } from "#analysis/explain/route-overrides";
 import { parsePrefix } from "#core/net/prefix";
-import { setZoneOptions } from "../doctor/cases/mutations.ts";
+import { setZoneOptions } from "#test/harness/analysis/fixture-mutations";
 import { loadAz1 } from "../fixes/fix-fixtures.ts";
 
 const listSubnets = (length: number) => Array.from({ length }, (_, i) => `10.1.${i}.0/24`);
@@ -46,7 +46,7 @@ test.each([
   [{ "ic-route-learn": "false" }, true],
   [{ "ic-max-routes": "10" }, true],
 ])("a zone with %j needs all routes: %s", (options, expected) => {
-  expect(needsAllRoutes(loadAz1(setZoneOptions(options)).deployment)).toBe(expected);
+  expect(needsAllRoutes(loadAz1(setZoneOptions(1, options)).deployment)).toBe(expected);
 });
 
 const networks = () =>

@@ -9,7 +9,7 @@ import {
 } from "#analysis/explain/index";
 import { needInterconnection, readDeployment } from "#deployment/reader/index";
 import { filterDeploymentDumps } from "#deployment/state/deployment-state";
-import { DeploymentFixture } from "../doctor/deployment-fixture.ts";
+import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 
 /** Explains a prefix for az1, using only the rows that the command reads. */
 async function explain({ dumps }: DeploymentFixture, text: string) {

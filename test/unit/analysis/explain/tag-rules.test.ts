@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { DeploymentState } from "#deployment/state/deployment-state";
+import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 import { collectRouteEvaluations } from "#test/harness/analysis/route-evaluations";
 import { setPortOptions } from "../doctor/cases/mutations.ts";
-import { DeploymentFixture } from "../doctor/deployment-fixture.ts";
 
 const RULES = "ic-route-learn-tag-rules";
 const FILTER = "ic-route-filter-tag";

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { explainRoute } from "#analysis/explain/index";
 import { formatRouteVerdict, suggestRouteCommands } from "#commands/icctl/format/route-explanation";
 import { DeploymentState } from "#deployment/state/deployment-state";
-import type { DeploymentFixture } from "../doctor/deployment-fixture.ts";
+import type { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 import { buildTenantFixture, getTenantNames } from "../doctor/tenant-fixture.ts";
 
 /** Builds three tenants with equal prefixes, and removes the transit ports of the given routers. */

@@ -3,9 +3,9 @@ import { expect, test } from "vitest";
 import { explainRoute } from "#analysis/explain/index";
 import { formatRouteVerdict, suggestRouteCommands } from "#commands/icctl/format/route-explanation";
 import { DeploymentState } from "#deployment/state/deployment-state";
+import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
+import { setRelease } from "#test/harness/analysis/fixture-mutations";
 import { setPortOptions } from "../doctor/cases/mutations.ts";
-import { DeploymentFixture } from "../doctor/deployment-fixture.ts";
-import { setRelease } from "../trace/scenarios.ts";
 
 test.each([
   ["Logical_Router_Port", "lr1-ts1"],

@@ -12,12 +12,19 @@ import {
 } from "#analysis/explain/index";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
 import { DeploymentState } from "#deployment/state/deployment-state";
+import { UNRESPONSIVE } from "#test/harness/analysis/deployment-fixture";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
+import {
+  addOwnRoute,
+  buildFixture,
+  forgetRoutes,
+  runOvn,
+  setZoneOptions,
+} from "#test/harness/analysis/fixture-mutations";
 import { buildUnreachable } from "#test/unit/deployment/state/dump-fixtures";
 import { aggregateInAz2 } from "../doctor/cases/aggregates.ts";
-import type { FixtureMutation } from "../doctor/cases/mutations.ts";
-import { forgetRoutes, nbUuid, setPortOptions, setZoneOptions } from "../doctor/cases/mutations.ts";
-import { UNRESPONSIVE } from "../doctor/deployment-fixture.ts";
-import { addOwnRoute, buildFixture, nbRef, runOvn } from "../fixes/fix-fixtures.ts";
+import { nbUuid, setPortOptions } from "../doctor/cases/mutations.ts";
+import { nbRef } from "../fixes/fix-fixtures.ts";
 import { buildHubFixture, convergeFixture } from "../reachability/hub-fixture.ts";
 
 const explainDumps = (dumps: DeploymentDumps, query: Partial<RouteQuery> = {}) =>
@@ -34,7 +41,7 @@ const omitZone = (dumps: DeploymentDumps, name: string) => ({
 const withdraw: FixtureMutation = (fixture) => forgetRoutes(fixture).drop("ic.sb", "Route", "az2");
 const stopAdvertising: FixtureMutation = (fixture) =>
   fixture.set("az2.nb", "NB_Global", "az2", { options: { "ic-route-adv": "false" } });
-const stopLearning = setZoneOptions({ "ic-route-learn": "false" });
+const stopLearning = setZoneOptions(1, { "ic-route-learn": "false" });
 const routeStatically: FixtureMutation = (fixture) =>
   addOwnRoute(
     "10.0.2.0/24",
@@ -52,7 +59,7 @@ test.each<[string, FixtureMutation[], string, string | undefined, boolean]>([
   ["still learned despite an option", [stopLearning], "learned", undefined, false],
   [
     "replaced by a static route",
-    [withdraw, stopAdvertising, routeStatically, setZoneOptions({ "ic-route-adv": "false" })],
+    [withdraw, stopAdvertising, routeStatically, setZoneOptions(1, { "ic-route-adv": "false" })],
     "static",
     "advertising-off",
     false,

@@ -3,27 +3,24 @@ import { expect, test } from "vitest";
 import { suggestFaultFixes } from "#analysis/faults/catalog";
 import { getFaultSubject } from "#analysis/faults/fault-subject";
 import type { Fault, FaultKind } from "#core/model/diagnostics/faults";
-import { labelToUuid } from "#test/harness/memory/fixture-database";
-import type { Setup } from "../trace/scenarios.ts";
 import {
-  addHypervisor,
   addIc,
+  addLoadBalancers,
+  addNat,
   addNb,
-  addNeighborRouter,
   addRoutes,
   addSwitchPorts,
   combine,
-  deploy,
   nat,
-  pinRouter,
   route,
   setIcSb,
-  setLoadBalancers,
-  setNat,
   setNb,
   setRouter,
   setSb,
-} from "../trace/scenarios.ts";
+} from "#test/harness/analysis/fixture-mutations";
+import { labelToUuid } from "#test/harness/memory/fixture-database";
+import type { Setup } from "../trace/scenarios.ts";
+import { addHypervisor, addNeighborRouter, deploy, pinRouter } from "../trace/scenarios.ts";
 
 /** @param subject `TABLE NAME` of an NB row, or empty */
 function createFault(cause: FaultKind, subject: string): Fault {
@@ -62,8 +59,8 @@ const DANGLING = combine(
 );
 const DECLARED = addIc("ic.nb", "Transit_Switch_Port", { name: "ts1-az1" });
 const FORCED_SNAT = setRouter(1, { options: { lb_force_snat_ip: "10.0.1.1" } });
-const LOAD_BALANCER = setLoadBalancers(1, "lr1", {});
-const natAt = (address: string) => setNat(1, nat("dnat", address, "10.0.1.10"));
+const LOAD_BALANCER = addLoadBalancers(1, "lr1", {});
+const natAt = (address: string) => addNat(1, nat("dnat", address, "10.0.1.10"));
 const addStandby = (chassis: string) =>
   combine(
     addNb(1, "Gateway_Chassis", { name: "standby", chassis_name: chassis }),
@@ -200,7 +197,7 @@ test.each<[string, FaultKind, string, Setup, RegExp[]]>([
     "forced SNAT on another router",
     "reply-mismatch",
     "Load_Balancer lb0",
-    [setLoadBalancers(1, "ls1", {}), FORCED_SNAT],
+    [addLoadBalancers(1, "ls1", {}), FORCED_SNAT],
     [/ list Load_Balancer /],
   ],
   [

@@ -16,10 +16,11 @@ import { addCondition, sbctlFix } from "#analysis/fixes/fixes";
 import { ConflictError } from "#core/model/tables/database-edit";
 import { copyDatabase } from "#core/sync/simulation/index";
 import type { Fix } from "#core/util/problem";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
+import { addNb, forgetRoutes, setRouter } from "#test/harness/analysis/fixture-mutations";
 import { assign } from "#test/unit/deployment/gateway-mutations";
-import type { FixtureMutation } from "../doctor/cases/mutations.ts";
-import { forgetRoutes, nbUuid } from "../doctor/cases/mutations.ts";
-import { addLoadBalancer, addNat, addNbRows, loadAz1, requireValue, setRouter } from "./fix-fixtures.ts";
+import { nbUuid } from "../doctor/cases/mutations.ts";
+import { addLoadBalancer, addSnat, loadAz1, requireValue } from "./fix-fixtures.ts";
 
 /** Lists the operations of a fix as `OPERATION TABLE`, sorted. A `wait` guards the fix against concurrent writes. */
 function listOperations(fix: Fix, ...mutations: FixtureMutation[]): string[] {
@@ -56,7 +57,7 @@ test("a command with a placeholder loses its edit and --yes, and other commands 
 });
 
 test("a key is removed only from the given switch", () => {
-  const other = addNbRows("Logical_Switch", { name: "ts2", other_config: { "interconn-ts": "ts2" } });
+  const other = addNb(1, "Logical_Switch", { name: "ts2", other_config: { "interconn-ts": "ts2" } });
   expect(listOperations(keyFix, other)).toEqual(["mutate Logical_Switch"]);
 });
 
@@ -83,7 +84,7 @@ describe("the first gateway of a port", () => {
   });
 
   test.each([
-    ["a NAT rule", addNat],
+    ["a NAT rule", addSnat],
     ["a load balancer", addLoadBalancer],
     ["another gateway", assign("gw1")],
   ])("is refused after %s was added", (_, mutate) => {
@@ -116,8 +117,8 @@ test.each([
 test("a router is not deleted if it is gone or has another port", () => {
   const fix = deleteSwitchOrRouterFix("az1", "Logical_Router", router);
   const addPort = [
-    addNbRows("Logical_Router_Port", { name: "new" }),
-    setRouter({ ports: ["lr1-ts1", "lr1-ls1", "new"] }),
+    addNb(1, "Logical_Router_Port", { name: "new" }),
+    setRouter(1, { ports: ["lr1-ts1", "lr1-ls1", "new"] }),
   ];
   expect(() => listOperations(fix, ...addPort)).toThrow(ConflictError);
   const gone = deleteSwitchOrRouterFix("az1", "Logical_Router", { ...router, _uuid: missingRouter });

@@ -6,11 +6,12 @@ import { inspectionFix, nbctlFix } from "#analysis/fixes/fixes";
 import type { NbWrite } from "#analysis/fixes/nb-writes";
 import { changeElement, nbCommand, setColumn, setKey, setsOption } from "#analysis/fixes/nb-writes";
 import { isControllerRow, undoFix } from "#analysis/fixes/undo";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
+import { addNb, addOwnRoute, setRouter, setZoneOptions } from "#test/harness/analysis/fixture-mutations";
 import { declarePort } from "#test/unit/deployment/gateway-mutations";
-import type { FixtureMutation } from "../doctor/cases/mutations.ts";
-import { nbUuid, noChange, setPortOptions, setZoneOptions } from "../doctor/cases/mutations.ts";
+import { nbUuid, noChange, setPortOptions } from "../doctor/cases/mutations.ts";
 import { addPolicy } from "../reachability/fixtures.ts";
-import { addNat, addNbRows, addOwnRoute, formatFix, loadAz1, nbRef, setRouter } from "./fix-fixtures.ts";
+import { addSnat, formatFix, loadAz1, nbRef } from "./fix-fixtures.ts";
 
 const ROUTE = "Logical_Router_Static_Route";
 const setZoneKey = (key: string, value: string) => setKey("NB_Global", ".", "options", key, value);
@@ -42,7 +43,7 @@ test.each<[string, string, NbWrite, FixtureMutation?]>([
   ["deleting an unknown switch", "changes-forwarding", nbCommand("ls-del", ["ls9"])],
   ["deleting a router with only learned routes", "none", deleteRouter],
   ["deleting a router with a static route", "changes-forwarding", deleteRouter, localRoute],
-  ["deleting a router with a NAT rule", "changes-forwarding", deleteRouter, addNat],
+  ["deleting a router with a NAT rule", "changes-forwarding", deleteRouter, addSnat],
   [
     "deleting a router with a policy",
     "changes-forwarding",
@@ -73,7 +74,7 @@ test.each<[string, string, NbWrite, FixtureMutation?]>([
     "narrowing an entry of the zone's deny list",
     "widens-filter",
     setZoneKey("ic-route-denylist", "10.9.0.0/24"),
-    setZoneOptions({ "ic-route-denylist": "10.9.0.0/16" }),
+    setZoneOptions(1, { "ic-route-denylist": "10.9.0.0/16" }),
   ],
   ["covering a port's deny list", "changes-forwarding", denyAtPort("lr1-ts1", "10.0.0.0/8"), portDenyList],
   [
@@ -186,14 +187,14 @@ test.each<[string, string, boolean, FixtureMutation?]>([
   ["Logical_Switch_Port", "ts1-az1", true, declarePort("gw1")],
   ["Logical_Switch", "ts1", true],
   ["Logical_Router", "lr1", false],
-  ["Logical_Router", "lr1", true, setRouter({ options: ofTransitRouter })],
+  ["Logical_Router", "lr1", true, setRouter(1, { options: ofTransitRouter })],
   ["Logical_Router_Port", "lr1-ts1", true, setPortOptions(ofTransitRouter)],
-  ["Address_Set", "own", false, addNbRows("Address_Set", { name: "own" })],
+  ["Address_Set", "own", false, addNb(1, "Address_Set", { name: "own" })],
   [
     "Address_Set",
     "learned",
     true,
-    addNbRows("Address_Set", { name: "learned", external_ids: { "ic-learnt": "true" } }),
+    addNb(1, "Address_Set", { name: "learned", external_ids: { "ic-learnt": "true" } }),
   ],
 ])("the controller maintains %s %s: %s (case %$)", (table, name, expected, mutate = noChange) => {
   expect(isControllerRow(loadAz1(mutate).view, nbRef(table, name))).toBe(expected);

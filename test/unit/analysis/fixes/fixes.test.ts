@@ -30,12 +30,13 @@ import {
 import { nbCommand, setColumn, setKey } from "#analysis/fixes/nb-writes";
 import type { RowRef } from "#core/model/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
+import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
+import { addNb, runOvn, setZoneOptions } from "#test/harness/analysis/fixture-mutations";
 import { labelToUuid } from "#test/harness/memory/fixture-database";
 import { buildUnreachable } from "#test/unit/deployment/state/dump-fixtures";
-import type { FixtureMutation } from "../doctor/cases/mutations.ts";
-import { nbUuid, noChange, setPortOptions, setZoneOptions } from "../doctor/cases/mutations.ts";
-import { DeploymentFixture } from "../doctor/deployment-fixture.ts";
-import { addNamesake, addNbRows, formatFix, loadAz1, nbRef, requireValue, runOvn } from "./fix-fixtures.ts";
+import { nbUuid, noChange, setPortOptions } from "../doctor/cases/mutations.ts";
+import { addNamesake, formatFix, loadAz1, nbRef, requireValue } from "./fix-fixtures.ts";
 
 const LR1 = nbUuid("Logical_Router", "lr1");
 const { dumps } = new DeploymentFixture();
@@ -155,8 +156,8 @@ describe("a suggested sync", () => {
 
 test.each<[string, FixtureMutation, string]>([
   ["exchanges routes", noChange, "az1/lr1"],
-  ["does not advertise", setZoneOptions({ "ic-route-adv": "false" }), "--no-routes az1/lr1"],
-  ["does not learn", setZoneOptions({ "ic-route-learn": "false" }), "--no-routes az1/lr1"],
+  ["does not advertise", setZoneOptions(1, { "ic-route-adv": "false" }), "--no-routes az1/lr1"],
+  ["does not learn", setZoneOptions(1, { "ic-route-learn": "false" }), "--no-routes az1/lr1"],
   ["has two routers named lr1", addNamesake, `az1/${LR1}`],
 ])("attaches a router in a zone that %s", (_, mutate, words) => {
   const { zone, router } = loadAz1(mutate);
@@ -224,7 +225,7 @@ test.each([
 
 test("a static route is removed only if exactly one router has it", () => {
   const uuid = nbUuid("Logical_Router_Static_Route", "10.0.2.1/24");
-  const share = addNbRows("Logical_Router", { name: "lr3", static_routes: ["10.0.2.1/24"] });
+  const share = addNb(1, "Logical_Router", { name: "lr3", static_routes: ["10.0.2.1/24"] });
   expect(removeRouteFixes("az1", loadAz1().view, uuid).map(formatFix)).toEqual([
     `ovn-nbctl remove Logical_Router lr1 static_routes ${uuid}`,
   ]);
@@ -282,7 +283,7 @@ describe("the withdrawal of an advertised route", () => {
     [
       "10.0.1.1/24",
       "OVN 25.03 and a deny list",
-      [runOvn("25.03.0"), setZoneOptions({ "ic-route-denylist": "10.9.0.0/16" })],
+      [runOvn("25.03.0"), setZoneOptions(1, { "ic-route-denylist": "10.9.0.0/16" })],
       inZone('ic-route-denylist="10.9.0.0/16,10.0.1.0/24"'),
     ],
     ["fd01::/64", "OVN 23.03", [runOvn("23.03.1")], []],
@@ -306,9 +307,8 @@ test.each([
   ["10.0.2.5", "vm3", []],
 ])("the monitor of %s on %s rewrites the mappings %j", (ip, port, expected) => {
   const mappings = { "10.0.2.5": "vm2:10.0.2.1:az9", "[fd02::5]": "vm2:[fd02::1]" };
-  const { view } = loadAz1(
-    addNbRows("Load_Balancer", { name: "lb", ip_port_mappings: mappings }),
-    (fixture) => fixture.add("az1.sb", "Service_Monitor", { _uuid: "monitor", ip, logical_port: port }),
+  const { view } = loadAz1(addNb(1, "Load_Balancer", { name: "lb", ip_port_mappings: mappings }), (fixture) =>
+    fixture.add("az1.sb", "Service_Monitor", { _uuid: "monitor", ip, logical_port: port }),
   );
   const writes = buildBackendZoneWrites(view, requireValue([...view.sb.Service_Monitor][0]), "az2");
   expect(writes.map(({ key, value }) => [key, value])).toEqual(expected);

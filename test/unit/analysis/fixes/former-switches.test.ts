@@ -5,10 +5,11 @@ import {
   findIntendedSwitch,
   listDisconnectedGatewayPorts,
 } from "#analysis/fixes/former-switches";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
+import { forgetRoutes, setRouterPort } from "#test/harness/analysis/fixture-mutations";
 import { assign } from "#test/unit/deployment/gateway-mutations";
-import type { FixtureMutation } from "../doctor/cases/mutations.ts";
-import { addOtherTenantPort, forgetRoutes, nbUuid } from "../doctor/cases/mutations.ts";
-import { addNamesake, loadAz1, requireValue, setRouterPort } from "./fix-fixtures.ts";
+import { addOtherTenantPort, nbUuid } from "../doctor/cases/mutations.ts";
+import { addNamesake, loadAz1, requireValue } from "./fix-fixtures.ts";
 
 const setType =
   (type: string): FixtureMutation =>
@@ -19,13 +20,13 @@ const addSwitch =
   (fixture) =>
     fixture.add("ic.nb", "Transit_Switch", { name, ...columns });
 const withSubnet = (subnet: string) => ({ other_config: { subnet } });
-const setNetwork = (network: string) => setRouterPort("lr1-ts1", { networks: [network] });
+const setNetwork = (network: string) => setRouterPort(1, "lr1-ts1", { networks: [network] });
 
 test.each<[string, FixtureMutation[], string[]]>([
   ["a router port", [assign("gw1")], []],
   ["a remote port", [assign("gw1"), setType("remote")], []],
   ["a VM port", [assign("gw1"), setType("")], ["lr1-ts1"]],
-  ["a VM port and a peer", [assign("gw1"), setType(""), setRouterPort("lr1-ts1", { peer: "other" })], []],
+  ["a VM port and a peer", [assign("gw1"), setType(""), setRouterPort(1, "lr1-ts1", { peer: "other" })], []],
 ])("a gateway port with %s on the switch is listed if it is disconnected", (_, mutations, expected) => {
   expect(listDisconnectedGatewayPorts(loadAz1(...mutations).view).map(({ name }) => name)).toEqual(expected);
 });

@@ -9,7 +9,8 @@ import {
 } from "#analysis/fixes/gateway-fixes";
 import { listPortPins } from "#analysis/fixes/port-pins";
 import { listZoneTransitPorts } from "#deployment/ports/resolved-ports";
-import type { Mutation } from "#test/unit/deployment/gateway-mutations";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
+import { addNb, setRouter, setRouterPort } from "#test/harness/analysis/fixture-mutations";
 import {
   addChassis,
   assign,
@@ -19,34 +20,25 @@ import {
   pinRouter,
 } from "#test/unit/deployment/gateway-mutations";
 import { nbUuid } from "../doctor/cases/mutations.ts";
-import {
-  addLoadBalancer,
-  addNat,
-  addNbRows,
-  formatFix,
-  loadAz1,
-  requireValue,
-  setRouter,
-  setRouterPort,
-} from "./fix-fixtures.ts";
+import { addLoadBalancer, addSnat, formatFix, loadAz1, requireValue } from "./fix-fixtures.ts";
 
 const [gw3, gw4] = [addChassis("gw3", "registered"), addChassis("gw4", "registered")];
-const addUplink: Mutation = (fixture) =>
+const addUplink: FixtureMutation = (fixture) =>
   fixture
     .add("az1.nb", "Gateway_Chassis", { name: "uplink", chassis_name: "gw1" })
     .set("az1.nb", "Logical_Router_Port", "lr1-ls1", { gateway_chassis: ["uplink"] });
 const addSecondUplink = [
-  addNbRows("Gateway_Chassis", { name: "up", chassis_name: "gw1" }),
-  addNbRows("Logical_Router_Port", { name: "lr1-up", networks: ["192.0.2.1/24"], gateway_chassis: ["up"] }),
-  setRouter({ ports: ["lr1-ts1", "lr1-ls1", "lr1-up"] }),
+  addNb(1, "Gateway_Chassis", { name: "up", chassis_name: "gw1" }),
+  addNb(1, "Logical_Router_Port", { name: "lr1-up", networks: ["192.0.2.1/24"], gateway_chassis: ["up"] }),
+  setRouter(1, { ports: ["lr1-ts1", "lr1-ls1", "lr1-up"] }),
 ];
 const addLoadBalancerGroup = [
-  addNbRows("Load_Balancer_Group", { name: "all" }),
-  setRouter({ load_balancer_group: ["all"] }),
+  addNb(1, "Load_Balancer_Group", { name: "all" }),
+  setRouter(1, { load_balancer_group: ["all"] }),
 ];
 const shareGroup = [
-  addNbRows("Logical_Router_Port", { name: "lr3-up", ha_chassis_group: "group1" }),
-  addNbRows("Logical_Router", { name: "lr3", ports: ["lr3-up"] }),
+  addNb(1, "Logical_Router_Port", { name: "lr3-up", ha_chassis_group: "group1" }),
+  addNb(1, "Logical_Router", { name: "lr3", ports: ["lr3-up"] }),
 ];
 
 const SET = "ovn-nbctl lrp-set-gateway-chassis lr1-ts1";
@@ -55,19 +47,19 @@ const TWO_PORTS = "if ovn-northd supports load balancers on a router with two ga
 const REPLACE_GROUP =
   "ovn-nbctl -- --id=@group get HA_Chassis_Group GROUP -- set Logical_Router_Port lr1-ts1 ha_chassis_group=@group";
 
-test.each<[string, boolean, Mutation[]]>([
+test.each<[string, boolean, FixtureMutation[]]>([
   ["no NAT rule", false, []],
-  ["a NAT rule", true, [addNat]],
+  ["a NAT rule", true, [addSnat]],
   ["a load balancer", true, [addLoadBalancer]],
   ["a load balancer group", true, addLoadBalancerGroup],
-  ["a NAT rule and a gateway on its transit port", true, [addNat, assign("gw1")]],
-  ["a NAT rule and a gateway on its uplink", false, [addNat, addUplink]],
+  ["a NAT rule and a gateway on its transit port", true, [addSnat, assign("gw1")]],
+  ["a NAT rule and a gateway on its uplink", false, [addSnat, addUplink]],
 ])("a router with %s needs options:chassis: %s", (_, expected, mutations) => {
   const { view, router } = loadAz1(...mutations);
   expect(needsPinnedChassis(view, router)).toBe(expected);
 });
 
-test.each<[string, Mutation[], string]>([
+test.each<[string, FixtureMutation[], string]>([
   ["the zone's only gateway", [], `${SET} gw1 20`],
   ["a choice of gateways", [gw3], `${SET} CHASSIS 20`],
   ["the gateway of a pinned router", [gw3, pinRouter], `${SET} gw1 20`],
@@ -77,7 +69,7 @@ test.each<[string, Mutation[], string]>([
   ["a member of a group", [gw3, gw4, assignGroup], "ovn-nbctl ha-chassis-group-add-chassis group1 gw4 1"],
   [
     "a member of a group that the same router uses twice",
-    [gw3, assignGroup, setRouterPort("lr1-ls1", { ha_chassis_group: "group1" })],
+    [gw3, assignGroup, setRouterPort(1, "lr1-ls1", { ha_chassis_group: "group1" })],
     "ovn-nbctl ha-chassis-group-add-chassis group1 CHASSIS 1",
   ],
   [
@@ -88,20 +80,24 @@ test.each<[string, Mutation[], string]>([
   [
     "a gateway although no router has a group",
     [
-      addNbRows("Logical_Router_Port", { name: "p3" }),
-      addNbRows("Logical_Router", { name: "lr3", ports: ["p3"] }),
+      addNb(1, "Logical_Router_Port", { name: "p3" }),
+      addNb(1, "Logical_Router", { name: "lr3", ports: ["p3"] }),
     ],
     `${SET} gw1 20`,
   ],
   [
     "the first gateway port of a router with NAT",
-    [addNat],
+    [addSnat],
     `${SET} gw1 20 if the router's NAT rules and load balancers should apply to traffic between zones`,
   ],
-  ["a second gateway port, and keeps NAT on the uplink", [addNat, addUplink], `${SET} gw1 20 -- ${KEEP_NAT}`],
+  [
+    "a second gateway port, and keeps NAT on the uplink",
+    [addSnat, addUplink],
+    `${SET} gw1 20 -- ${KEEP_NAT}`,
+  ],
   [
     "a second gateway port of a router whose NAT rule names its port",
-    [addNat, addUplink, (fixture) => fixture.set("az1.nb", "NAT", "nat", { gateway_port: "lr1-ls1" })],
+    [addSnat, addUplink, (fixture) => fixture.set("az1.nb", "NAT", "nat", { gateway_port: "lr1-ls1" })],
     `${SET} gw1 20`,
   ],
   [
@@ -114,8 +110,8 @@ test.each<[string, Mutation[], string]>([
     [...addLoadBalancerGroup, addUplink],
     `${SET} gw1 20 ${TWO_PORTS}`,
   ],
-  ["a third gateway port", [addNat, addLoadBalancer, addUplink, ...addSecondUplink], `${SET} gw1 20`],
-  ["a standby of a router with NAT", [gw3, addNat, assign("gw1")], `${SET} gw3 8`],
+  ["a third gateway port", [addSnat, addLoadBalancer, addUplink, ...addSecondUplink], `${SET} gw1 20`],
+  ["a standby of a router with NAT", [gw3, addSnat, assign("gw1")], `${SET} gw3 8`],
 ])("adds %s", (_, mutations, expected) => {
   const { zone, port } = loadAz1(...mutations);
   const fix = addGatewayFix(zone, port);
@@ -124,14 +120,14 @@ test.each<[string, Mutation[], string]>([
 });
 
 const setGw1 =
-  (table: "Gateway_Chassis" | "HA_Chassis", columns: Record<string, unknown>): Mutation =>
+  (table: "Gateway_Chassis" | "HA_Chassis", columns: Record<string, unknown>): FixtureMutation =>
   (fixture) =>
     fixture.set("az1.nb", table, "gw1", columns);
 const DRAIN_RECORD = { "ovn-ic-saved-priority": "9", "ovn-ic-drain-priority": "0" };
 const ATTACH = "ovn-icctl attach az1/lr1 ts1 --router-port lr1-ts1 --gateway";
 const JOIN = "ha-chassis-group-add-chassis group1";
 
-test.each<[string, Mutation[], string | null]>([
+test.each<[string, FixtureMutation[], string | null]>([
   ["one gateway", [gw3, assign("gw1")], `${ATTACH} gw1:9 --gateway gw3:8`],
   ["a choice of gateways", [gw3, gw4, assign("gw1")], `${ATTACH} gw1:9 --gateway CHASSIS:8`],
   [
@@ -180,7 +176,7 @@ const REMOVE = `remove Logical_Router_Port lr1-ts1 gateway_chassis ${nbUuid("Gat
 const LEAVE_GROUP =
   "ha-chassis-group-remove-chassis group1 gw1 if no other port in the group needs the chassis";
 
-test.each<[string, Mutation[], boolean, string[]]>([
+test.each<[string, FixtureMutation[], boolean, string[]]>([
   ["only removed if another remains", [gw3, assign("gw1", "gw3")], true, [`ovn-nbctl ${REMOVE}`]],
   [
     "removed after an evident successor is added",
@@ -207,10 +203,10 @@ test.each<[string, Mutation[], boolean, string[]]>([
   expect(replaceGatewaysFixes(zone, port, ["gw1"], keepsGateway).map(formatFix)).toEqual(expected);
 });
 
-const requestInAz2: Mutation = (fixture) =>
+const requestInAz2: FixtureMutation = (fixture) =>
   fixture.set("az2.nb", "Logical_Switch_Port", "ts1-az1", { options: { "requested-chassis": "gw1" } });
 
-test.each<[string, Mutation[], string[]]>([
+test.each<[string, FixtureMutation[], string[]]>([
   ["no setting", [], []],
   ["a pinned router", [pinRouter], ["az1: ovn-nbctl set Logical_Router lr1 options:chassis=CHASSIS"]],
   [

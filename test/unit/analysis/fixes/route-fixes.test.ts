@@ -2,8 +2,9 @@
 import { expect, test } from "vitest";
 import { suggestRouteFix } from "#analysis/fixes/route-fixes";
 import type { DecidingRow, RouteReason } from "#core/model/index";
-import { nbUuid, setZoneOptions } from "../doctor/cases/mutations.ts";
-import { addNamesake, addOwnRoute, loadAz1, nbRef } from "./fix-fixtures.ts";
+import { addOwnRoute, setZoneOptions } from "#test/harness/analysis/fixture-mutations";
+import { nbUuid } from "../doctor/cases/mutations.ts";
+import { addNamesake, loadAz1, nbRef } from "./fix-fixtures.ts";
 
 const { view } = loadAz1(addNamesake);
 const ROUTE = { prefix: "10.0.2.1/24", routes: 5 };
@@ -70,7 +71,7 @@ test.each([
 ] as const)(
   "%s in a drained zone is fixed, but static routes prevent enabling a new exchange",
   (reason, option, ...expected) => {
-    const drain = setZoneOptions({ "ic-route-adv": "false", "ovn-ic-drained": "true" });
+    const drain = setZoneOptions(1, { "ic-route-adv": "false", "ovn-ic-drained": "true" });
     const zones = [loadAz1(drain), loadAz1(drain, addOwnRoute("10.9.0.0/16", "169.254.100.2"))];
     const fixes = zones.map((zone) =>
       suggestRouteFix(zone.view, { reason, decidedBy: { ...ZONE, option } }, ROUTE),

@@ -7,10 +7,10 @@ import { buildMonitorDiagnosis } from "#analysis/monitoring/reports/monitor-diag
 import { countByVerdict } from "#analysis/paths/summary";
 import { getShownState } from "#analysis/status/status";
 import { buildDoctorResults } from "#commands/icctl/health/results";
+import { buildDeployment } from "#test/harness/analysis/fixture-mutations";
 import { expectJsonDefinition } from "#test/harness/json-output";
 import { CASES } from "../doctor/cases/all.ts";
 import {
-  buildDeployment,
   diagnoseDirectly,
   Follower,
   listCodes,

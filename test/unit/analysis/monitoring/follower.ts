@@ -10,21 +10,14 @@ import { getShownState } from "#analysis/status/status";
 import { buildStatusResults } from "#commands/icctl/health/results";
 import { runSteps } from "#core/util/steps";
 import { createEmptyRowSource, DeploymentState } from "#deployment/state/deployment-state";
+import { buildDeployment } from "#test/harness/analysis/fixture-mutations";
 import { markChangedRows } from "#test/harness/analysis/row-changes";
 import { buildUnreachable } from "#test/unit/deployment/state/dump-fixtures";
-import type { FixtureMutation } from "../doctor/cases/mutations.ts";
-import { DeploymentFixture } from "../doctor/deployment-fixture.ts";
 
 export const TIMEOUT_MS = 10_000;
 export const DAY_MS = 86_400_000;
 /** A `maxDuration` that every evaluation exceeds. */
 export const POSTPONE_ALL_SHARDS = -1;
-
-export function buildDeployment(...mutations: FixtureMutation[]): DeploymentState {
-  const fixture = new DeploymentFixture();
-  for (const mutate of mutations) mutate(fixture);
-  return new DeploymentState(fixture.dumps);
-}
 
 export function omitDatabases(
   { dumps, rows }: DeploymentState,

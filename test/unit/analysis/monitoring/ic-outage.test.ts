@@ -8,14 +8,13 @@ import { FindingTracker } from "#analysis/monitoring/reports/finding-tracker";
 import { buildMonitorDiagnosis } from "#analysis/monitoring/reports/monitor-diagnosis";
 import { runSteps } from "#core/util/steps";
 import { DeploymentState } from "#deployment/state/deployment-state";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
+import { buildDeployment, forgetRoutes } from "#test/harness/analysis/fixture-mutations";
 import { addChassis } from "#test/unit/deployment/gateway-mutations";
 import { buildUnreachable } from "#test/unit/deployment/state/dump-fixtures";
-import type { FixtureMutation } from "../doctor/cases/mutations.ts";
-import { forgetRoutes } from "../doctor/cases/mutations.ts";
 import { addAssertion } from "../doctor/cases/ports.ts";
 import { buildTenantFixture, getTenantNames } from "../doctor/tenant-fixture.ts";
 import {
-  buildDeployment,
   DAY_MS,
   diagnoseDirectly,
   Follower,

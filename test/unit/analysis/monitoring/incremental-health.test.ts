@@ -14,24 +14,17 @@ import { computeStatus, getShownState } from "#analysis/status/status";
 import type { ProbedServer } from "#core/connection/server-status";
 import { selectDomains } from "#deployment/scope/select-domains";
 import { DeploymentState } from "#deployment/state/deployment-state";
+import type { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
+import { DUMP_TIME } from "#test/harness/analysis/deployment-fixture";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
+import { buildDeployment } from "#test/harness/analysis/fixture-mutations";
 import { addChassis, addSbGroup, assign } from "#test/unit/deployment/gateway-mutations";
 import { buildUnreachable } from "#test/unit/deployment/state/dump-fixtures";
-import type { FixtureMutation } from "../doctor/cases/mutations.ts";
 import { addAssertion } from "../doctor/cases/ports.ts";
 import { down, record } from "../doctor/cases/tunnels.ts";
-import type { DeploymentFixture } from "../doctor/deployment-fixture.ts";
-import { DUMP_TIME } from "../doctor/deployment-fixture.ts";
 import { buildTenantFixture, getTenantNames, releasePort } from "../doctor/tenant-fixture.ts";
 import { addVms, createDeploymentWithVms } from "../trace/fixtures.ts";
-import {
-  buildDeployment,
-  DAY_MS,
-  diagnoseDirectly,
-  Follower,
-  listCodes,
-  summarizeResults,
-  TIMEOUT_MS,
-} from "./follower.ts";
+import { DAY_MS, diagnoseDirectly, Follower, listCodes, summarizeResults, TIMEOUT_MS } from "./follower.ts";
 import { disablePort, dropTraffic, listFaults } from "./two-tenants.ts";
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ["performance"] }));

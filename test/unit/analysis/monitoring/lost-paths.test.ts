@@ -9,9 +9,9 @@ import { buildMonitorTopology } from "#analysis/monitoring/reports/monitor-topol
 import { buildStatusResults } from "#commands/icctl/health/results";
 import { runSteps } from "#core/util/steps";
 import { DeploymentState } from "#deployment/state/deployment-state";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
+import { forgetRoutes, setZoneOptions } from "#test/harness/analysis/fixture-mutations";
 import { buildUnreachable } from "#test/unit/deployment/state/dump-fixtures";
-import type { FixtureMutation } from "../doctor/cases/mutations.ts";
-import { forgetRoutes, setZoneOptions } from "../doctor/cases/mutations.ts";
 import { buildTenantFixture, getTenantNames } from "../doctor/tenant-fixture.ts";
 import { addPolicy, addRoutedNetworks } from "../reachability/fixtures.ts";
 import { createDeploymentWithVms } from "../trace/fixtures.ts";
@@ -169,7 +169,7 @@ test("the fault of a restarted controller ends before the shards are evaluated a
 
 test("a path that closes while its zone is drained is reported after the undrain", () => {
   const follower = followLoss(
-    setZoneOptions({ "ovn-ic-drained": "true", "ic-route-adv": "false" }),
+    setZoneOptions(1, { "ovn-ic-drained": "true", "ic-route-adv": "false" }),
     dropTraffic(2),
   );
   expect(follower.advance(2 * DAY_MS).losses).toEqual([]);
@@ -193,7 +193,7 @@ test("the loss of all paths cuts off the zone that has changed, and a mute accep
 
 test("a zone that stops learning routes is cut off, although an error reports it", () => {
   const follower = new Follower().change(new DeploymentState(buildTenantFixture(1).dumps));
-  const fixture = forgetRoutes(setZoneOptions({ "ic-route-learn": undefined })(buildTenantFixture(1)));
+  const fixture = forgetRoutes(setZoneOptions(1, { "ic-route-learn": undefined })(buildTenantFixture(1)));
   follower.advance(TIMEOUT_MS).change(new DeploymentState(fixture.dumps));
   expect(follower.advance(TIMEOUT_MS).advance(TIMEOUT_MS).codes).toContain("IC0656 az1");
   expect(listFaults(follower)).toEqual(["az1 failed IC0656"]);

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { excuseReconnectingControllers } from "#analysis/monitoring/reconnections";
-import { DeploymentFixture } from "../doctor/deployment-fixture.ts";
+import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 
 const SINCE = 100;
 const RETURNED_AT = { recently: SINCE + 1, earlier: SINCE - 1 };

@@ -13,8 +13,8 @@ import {
 import type { HealthSummary } from "#analysis/monitoring/shards/health-summary";
 import { countByVerdict } from "#analysis/paths/summary";
 import { DeploymentState } from "#deployment/state/deployment-state";
+import { DeploymentFixture, STOPPED } from "#test/harness/analysis/deployment-fixture";
 import { buildUnreachable } from "#test/unit/deployment/state/dump-fixtures";
-import { DeploymentFixture, STOPPED } from "../doctor/deployment-fixture.ts";
 import { createGroup } from "../paths/fixtures.ts";
 import { createFinding, createReport } from "./summary-fixtures.ts";
 

@@ -5,10 +5,11 @@ import { IncrementalHealth } from "#analysis/monitoring/index";
 import { isUnusedHypervisorChange, listUsedChassis } from "#analysis/monitoring/shards/hypervisors";
 import { CONTROLLER_PROBLEM_KEY, CRON_LAST_RUN_KEY } from "#core/schema/keys/index";
 import { runSteps } from "#core/util/steps";
+import { buildDeployment } from "#test/harness/analysis/fixture-mutations";
 import { markChangedRows } from "#test/harness/analysis/row-changes";
 import { labelToUuid } from "#test/harness/memory/fixture-database";
 import { addChassis } from "#test/unit/deployment/gateway-mutations";
-import { buildDeployment, Follower, listCodes, TIMEOUT_MS } from "./follower.ts";
+import { Follower, listCodes, TIMEOUT_MS } from "./follower.ts";
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ["performance"] }));
 afterEach(() => {

@@ -5,7 +5,7 @@ import type { DoctorFinding } from "#analysis/doctor/index";
 import type { MonitorReport } from "#analysis/monitoring/reports/monitor-report";
 import type { HealthSummary } from "#analysis/monitoring/shards/health-summary";
 import { mergeHealth } from "#analysis/monitoring/shards/health-summary";
-import { buildDeployment } from "./follower.ts";
+import { buildDeployment } from "#test/harness/analysis/fixture-mutations";
 
 const deployment = buildDeployment();
 

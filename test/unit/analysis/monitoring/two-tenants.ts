@@ -1,6 +1,6 @@
 import { listStateFaults } from "#analysis/monitoring/reports/state-faults";
 import { DeploymentState } from "#deployment/state/deployment-state";
-import type { FixtureMutation } from "../doctor/cases/mutations.ts";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import { buildTenantFixture, getTenantNames } from "../doctor/tenant-fixture.ts";
 import { Follower, TIMEOUT_MS } from "./follower.ts";
 

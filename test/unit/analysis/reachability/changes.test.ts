@@ -2,9 +2,9 @@
 import { expect, test } from "vitest";
 import { compareReachability, predictReachability } from "#analysis/reachability/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
+import type { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 import { labelToUuid } from "#test/harness/memory/fixture-database";
 import { addChassis, assign, bind, publish } from "#test/unit/deployment/gateway-mutations";
-import type { DeploymentFixture } from "../doctor/deployment-fixture.ts";
 import { createDeploymentWithVms } from "../trace/fixtures.ts";
 import { addAcl, addPolicy, addRoutedNetworks, formatPaths, setRoutes } from "./fixtures.ts";
 

@@ -2,11 +2,11 @@
 import { expect, test } from "vitest";
 import { analyzeReachability, compareReachability } from "#analysis/reachability/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
-import type { DeploymentFixture } from "../doctor/deployment-fixture.ts";
+import type { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
+import type { ChainedMutation } from "#test/harness/analysis/fixture-mutations";
+import { setSwitchPort } from "#test/harness/analysis/fixture-mutations";
 import { createDeploymentWithVms, runTrace, secureVmPorts } from "../trace/fixtures.ts";
 import { addPolicy, addRoutedNetworks, LEARNED_ROUTE, setRoutes } from "./fixtures.ts";
-
-type Change = (fixture: DeploymentFixture) => DeploymentFixture;
 
 const ROUTED = "172.16.0.0/24";
 const OTHER_MAC = "02:00:00:00:00:99";
@@ -20,25 +20,24 @@ function summarize({ dumps }: DeploymentFixture, destination: string): string {
   return [group?.verdict, ...(group?.causes.map(({ cause }) => cause) ?? [])].join(" ");
 }
 
-const setPort =
-  (name: string, columns: Record<string, unknown>): Change =>
-  (fixture) =>
-    fixture.set("az2.nb", "Logical_Switch_Port", name, columns);
-
-test.each<[string, string, Change]>([
+test.each<[string, string, ChainedMutation]>([
   ["works", "reachable", (fixture) => fixture],
-  ["lists another address", "unknown neighbor-unknown", setPort("vm2", { addresses: [OTHER_ADDRESS] })],
+  [
+    "lists another address",
+    "unknown neighbor-unknown",
+    setSwitchPort(2, "vm2", { addresses: [OTHER_ADDRESS] }),
+  ],
   [
     "may use only another address",
     "broken no-neighbor",
-    setPort("vm2", { addresses: [OTHER_ADDRESS], port_security: [OTHER_ADDRESS] }),
+    setSwitchPort(2, "vm2", { addresses: [OTHER_ADDRESS], port_security: [OTHER_ADDRESS] }),
   ],
-  ["is disabled", "broken port-disabled", setPort("vm2", { enabled: false })],
+  ["is disabled", "broken port-disabled", setSwitchPort(2, "vm2", { enabled: false })],
   ["is not bound", "broken port-not-bound", (f) => f.set("az2.sb", "Port_Binding", "vm2", { chassis: [] })],
   [
     "may use only its own address",
     "broken port-security",
-    setPort("vm2", { port_security: ["aa:aa:aa:aa:02:10 10.0.2.10"] }),
+    setSwitchPort(2, "vm2", { port_security: ["aa:aa:aa:aa:02:10 10.0.2.10"] }),
   ],
   [
     "is outside the networks of the route's output port",
@@ -57,7 +56,7 @@ test.each<[string, string, Change]>([
     "is behind a missing peer",
     "broken no-switch-port",
     (f) =>
-      setPort("ls2-lr2", { type: "" })(f).set("az2.nb", "Logical_Router_Port", "lr2-ls1", {
+      setSwitchPort(2, "ls2-lr2", { type: "" })(f).set("az2.nb", "Logical_Router_Port", "lr2-ls1", {
         peer: "missing",
       }),
   ],
@@ -101,7 +100,9 @@ test.each<[string, string, Record<string, unknown>]>([
   ["names a missing router port", "broken no-switch-port", { options: { "router-port": "missing" } }],
   ["allows only another MAC", "reachable", { port_security: [OTHER_MAC] }],
 ])("a network whose port to the router %s is %s", (_, expected, columns) => {
-  expect(summarize(setPort("ls2-lr2", columns)(createDeploymentWithVms()), "10.0.2.0/24")).toBe(expected);
+  expect(summarize(setSwitchPort(2, "ls2-lr2", columns)(createDeploymentWithVms()), "10.0.2.0/24")).toBe(
+    expected,
+  );
 });
 
 test.each([
@@ -375,7 +376,7 @@ test.each([
   ["23.03.1", "broken router-mac-missing"],
   ["26.03.1", "reachable"],
 ])("with ovn-northd %s, a network whose port to the router has no addresses is %s", (version, expected) => {
-  const fixture = setPort("ls2-lr2", { addresses: [] })(createDeploymentWithVms());
+  const fixture = setSwitchPort(2, "ls2-lr2", { addresses: [] })(createDeploymentWithVms());
   fixture.set("az2.nb", "NB_Global", "az2", {
     options: { "ic-route-adv": "true", "ic-route-learn": "true", northd_internal_version: version },
   });
@@ -411,7 +412,7 @@ test("a disabled port does not hide a wrong route behind it", () => {
   ]);
 });
 
-test.each<[string, string, Change]>([
+test.each<[string, string, ChainedMutation]>([
   [
     "a dynamic route to an unused address",
     "Learned_Route 10.0.2.0/24",

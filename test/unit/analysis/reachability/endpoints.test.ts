@@ -3,7 +3,8 @@ import { expect, test } from "vitest";
 import { analyzeReachability } from "#analysis/reachability/index";
 import { listUnpublishedChanges } from "#deployment/gateways/port-copies";
 import { DeploymentState } from "#deployment/state/deployment-state";
-import type { DeploymentFixture } from "../doctor/deployment-fixture.ts";
+import type { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
+import { addLoadBalancers } from "#test/harness/analysis/fixture-mutations";
 import { createDeploymentWithVms, runTrace } from "../trace/fixtures.ts";
 import { addRoutedNetworks, formatPaths, setRoutes } from "./fixtures.ts";
 
@@ -15,11 +16,8 @@ function listPaths({ dumps }: DeploymentFixture): string[] {
     .sort();
 }
 
-function addLoadBalancer(fixture: DeploymentFixture, vips: object, options = {}): DeploymentFixture {
-  return fixture
-    .add("az2.nb", "Load_Balancer", { name: "lb", vips, options })
-    .set("az2.nb", "Logical_Router", "lr2", { load_balancer: ["lb"] });
-}
+const addLoadBalancer = (fixture: DeploymentFixture, vips: object, options = {}) =>
+  addLoadBalancers(2, "lr2", { name: "lb", vips, options })(fixture);
 
 const routeTo = (ip_prefix: string) =>
   setRoutes(createDeploymentWithVms(), "keep", { ip_prefix, nexthop: "169.254.100.2" });

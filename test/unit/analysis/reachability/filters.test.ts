@@ -2,12 +2,11 @@
 import { describe, expect, test } from "vitest";
 import { analyzeReachability } from "#analysis/reachability/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
+import type { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
+import type { ChainedMutation } from "#test/harness/analysis/fixture-mutations";
 import { labelToUuid } from "#test/harness/memory/fixture-database";
-import type { DeploymentFixture } from "../doctor/deployment-fixture.ts";
 import { createDeploymentWithVms, secureVmPorts } from "../trace/fixtures.ts";
 import { addRoutedNetworks, setRoutes } from "./fixtures.ts";
-
-type Change = (fixture: DeploymentFixture) => DeploymentFixture;
 
 const NETWORK = "10.0.2.0/24";
 
@@ -22,14 +21,14 @@ function summarize({ dumps }: DeploymentFixture, network = NETWORK): string {
 }
 
 const setLearningOptions =
-  (options: Record<string, string>): Change =>
+  (options: Record<string, string>): ChainedMutation =>
   (fixture) =>
     fixture
       .set("ic.sb", "Route", "az2", { external_ids: { "ic-route-tag": "blue" } })
       .set("az2.nb", "Logical_Router_Port", "lr2-ts1", { options: { "ic-route-tag": "blue" } })
       .set("az1.nb", "Logical_Router_Port", "lr1-ts1", { options });
 
-const FILTERS: [string, Change][] = [
+const FILTERS: [string, ChainedMutation][] = [
   ["a tag rule", setLearningOptions({ "ic-route-learn-tag-rules": "allow:red" })],
   ["a filtered tag", setLearningOptions({ "ic-route-filter-tag": "blue" })],
   ["a prefix filter for learning", setLearningOptions({ "ic-route-filter-learn": "10.9.0.0/16" })],
@@ -92,7 +91,7 @@ function addOtherTenant(fixture: DeploymentFixture): DeploymentFixture {
 }
 
 const route =
-  (ip_prefix: string, nexthop: string, columns = {}): Change =>
+  (ip_prefix: string, nexthop: string, columns = {}): ChainedMutation =>
   (fixture) =>
     setRoutes(fixture, "drop", { ip_prefix, nexthop, ...columns });
 
@@ -101,10 +100,11 @@ const learned = (origin: string) => ({
   external_ids: { "ic-learned-route": labelToUuid("icSb", "Route", "other") },
 });
 
-const disableNetwork: Change = (f) => f.set("az2.nb", "Logical_Switch_Port", "ls2-lr2", { enabled: false });
+const disableNetwork: ChainedMutation = (f) =>
+  f.set("az2.nb", "Logical_Switch_Port", "ls2-lr2", { enabled: false });
 
 describe.each(FILTERS)("%s rejects the route", (_, filter) => {
-  test.each<[string, Change]>([
+  test.each<[string, ChainedMutation]>([
     ["a default route to a VM", route("0.0.0.0/0", "10.0.1.10")],
     ["a local route to a missing next hop", (f) => route(NETWORK, "10.0.1.77")(secureVmPorts(f))],
     [
@@ -116,7 +116,7 @@ describe.each(FILTERS)("%s rejects the route", (_, filter) => {
     expect(summarize(change(filter(createDeploymentWithVms())))).toBe("blocked no-route");
   });
 
-  test.each<[string, string, Change]>([
+  test.each<[string, string, ChainedMutation]>([
     ["a static route", "reachable", route(NETWORK, "169.254.100.2")],
     [
       "a local route to a next hop that a VM may have",

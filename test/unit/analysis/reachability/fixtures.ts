@@ -1,10 +1,8 @@
 /** Changes to the two-zone fixture that the reachability tests share. */
 import type { PathNetwork } from "#analysis/paths/paths";
+import type { DeploymentFixture, Row } from "#test/harness/analysis/deployment-fixture";
 import { labelToUuid } from "#test/harness/memory/fixture-database";
 import { addChassis } from "#test/unit/deployment/gateway-mutations";
-import type { DeploymentFixture } from "../doctor/deployment-fixture.ts";
-
-type Row = Readonly<Record<string, unknown>>;
 
 /** The route to az2's network that lr1 has learned. */
 export const LEARNED_ROUTE = "10.0.2.1/24";

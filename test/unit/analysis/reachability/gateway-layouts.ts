@@ -1,6 +1,7 @@
 /** The settings of a hub on which the effect of a gateway move can depend. */
+
+import type { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 import { setEncapType } from "#test/unit/deployment/gateway-mutations";
-import type { DeploymentFixture } from "../doctor/deployment-fixture.ts";
 import type { HubRouter } from "./hub-fixture.ts";
 
 export const GATEWAYS = ["gw1", "gw3", "gw4"];

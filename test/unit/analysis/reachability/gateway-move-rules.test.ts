@@ -8,13 +8,13 @@ import { joinKey } from "#core/model/index";
 import { runSteps } from "#core/util/steps";
 import { listZoneTransitPorts } from "#deployment/ports/resolved-ports";
 import { DeploymentState } from "#deployment/state/deployment-state";
-import type { Mutation } from "#test/unit/deployment/gateway-mutations";
+import { STOPPED } from "#test/harness/analysis/deployment-fixture";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import { addChassis } from "#test/unit/deployment/gateway-mutations";
-import { STOPPED } from "../doctor/deployment-fixture.ts";
 import { createCause, parsePaths } from "../paths/fixtures.ts";
 import { createDeploymentWithVms } from "../trace/fixtures.ts";
 
-function prepareMove(mutate: Mutation = () => {}) {
+function prepareMove(mutate: FixtureMutation = () => {}) {
   const fixture = createDeploymentWithVms();
   addChassis("gw3", "registered")(fixture);
   mutate(fixture);
@@ -30,7 +30,7 @@ function prepareMove(mutate: Mutation = () => {}) {
   return { state, failovers, move, result, dependencies: pair.dependencies };
 }
 
-const breakTunnel: Mutation = (fixture) => fixture.set("az2.sb", "Encap", "gw3", { ip: "fd00::3" });
+const breakTunnel: FixtureMutation = (fixture) => fixture.set("az2.sb", "Encap", "gw3", { ip: "fd00::3" });
 
 test("a working result gets the standby as the gateway of its crossings", () => {
   const { move, result, dependencies } = prepareMove();
@@ -54,7 +54,7 @@ test("a result is traced again if no dependency describes its crossings", () => 
   expect(move.relocate(result, [])).toBeNull();
 });
 
-test.each<[string, Mutation]>([
+test.each<[string, FixtureMutation]>([
   ["has no tunnel from az2", breakTunnel],
   ["is stopped", (fixture) => fixture.setLiveness("az1", { gateways: [{ name: "gw3", liveness: STOPPED }] })],
   [
@@ -66,7 +66,7 @@ test.each<[string, Mutation]>([
   expect(move.relocate(result, dependencies)).toBeNull();
 });
 
-test.each<[string, string[], Mutation]>([
+test.each<[string, string[], FixtureMutation]>([
   ["works", [], () => {}],
   ["has no tunnel from az2", ["2 broken"], breakTunnel],
 ])("a failover to a standby that %s loses %j paths", (_, expected, mutate) => {

@@ -1,10 +1,10 @@
 /** Builds deployments in which many routers share one transit switch. */
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { SimulatedDeployment } from "#operations/pipeline/simulate/simulated-deployment";
+import type { Row } from "#test/harness/analysis/deployment-fixture";
+import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 import { labelToUuid } from "#test/harness/memory/fixture-database";
-import { DeploymentFixture } from "../doctor/deployment-fixture.ts";
 
-type Row = Readonly<Record<string, unknown>>;
 type Zone = 1 | 2;
 
 const RULE_TABLES = {

@@ -6,11 +6,10 @@ import { analyzeReachability, compareReachability } from "#analysis/reachability
 import { buildTopology } from "#analysis/topology/index";
 import { traceTraffic } from "#analysis/trace/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
-import type { DeploymentFixture } from "../doctor/deployment-fixture.ts";
+import type { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
+import type { ChainedMutation } from "#test/harness/analysis/fixture-mutations";
 import { addLeafSwitch } from "../doctor/leaf-switch.ts";
 import { createDeploymentWithVms } from "../trace/fixtures.ts";
-
-type Change = (fixture: DeploymentFixture) => DeploymentFixture;
 
 /** Links leaf1 and leaf2, and gives each zone its copy of the other zone's port on ts1. */
 function createStretchedDeployment(): DeploymentFixture {
@@ -51,7 +50,8 @@ function addDropAcl(fixture: DeploymentFixture, match: string): DeploymentFixtur
     .set("az2.nb", "Logical_Switch", "leaf2", { acls: ["acl"] });
 }
 
-const disableLink: Change = (f) => f.set("az2.nb", "Logical_Switch_Port", "down2", { enabled: false });
+const disableLink: ChainedMutation = (f) =>
+  f.set("az2.nb", "Logical_Switch_Port", "down2", { enabled: false });
 
 test("the topology attributes layer 2 paths to their transit switch", () => {
   const deployment = new DeploymentState(createStretchedDeployment().dumps);
@@ -70,7 +70,7 @@ test("two VMs on one chassis form one class, whose paths are named by switch and
   ]);
 });
 
-test.each<[string, string[], Change]>([
+test.each<[string, string[], ChainedMutation]>([
   ["a disabled port on the transit switch", ["broken port-disabled"], disableLink],
   [
     "a remote port without a gateway",
@@ -115,7 +115,7 @@ test.each<[string, string[], Change]>([
   expect(verdicts.sort()).toEqual(expected);
 });
 
-test.each<[string, string, Change]>([
+test.each<[string, string, ChainedMutation]>([
   ["works", "reachable", (fixture) => fixture],
   ["is disabled", "broken", disableLink],
 ])(
@@ -160,7 +160,7 @@ test("the trace command of a layer 2 path selects the VM's second address, which
   });
 });
 
-test.each<[string, Change]>([
+test.each<[string, ChainedMutation]>([
   ["disabling the port on the transit switch", disableLink],
   ["removing the peer of a port", (f) => f.set("az2.nb", "Logical_Switch_Port", "up2", { peer: [] })],
 ])("%s loses the layer 2 paths in both directions", (_, change) => {

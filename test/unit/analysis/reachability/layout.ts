@@ -1,18 +1,11 @@
 /** Builds variants of the two-zone fixture with short calls. */
-import type { DeploymentFixture } from "../doctor/deployment-fixture.ts";
+import type { DeploymentFixture, Row } from "#test/harness/analysis/deployment-fixture";
+import { advertise, forgetRoutes, route } from "#test/harness/analysis/fixture-mutations";
 import { createDeploymentWithVms } from "../trace/fixtures.ts";
 
 /** Adds routers, networks and routes to the two-zone fixture. Routers and switches are written as `ZONE/NAME`. */
 export class Layout {
   readonly fixture: DeploymentFixture = createDeploymentWithVms();
-  readonly #members = new Map<string, string[]>([
-    ...[1, 2].flatMap((n): [string, string[]][] => [
-      [`az${n}/lr${n} ports`, [`lr${n}-ts1`, `lr${n}-ls1`]],
-      [`az${n}/lr${n} static_routes`, [`10.0.${3 - n}.1/24`]],
-      [`az${n}/ts1 ports`, ["ts1-az1", "ts1-az2"]],
-      [`az${n}/ls${n} ports`, [`ls${n}-lr${n}`, `vm${n}`]],
-    ]),
-  ]);
   #count = 0;
 
   /** Connects a router to a switch, and creates both if necessary. */
@@ -32,26 +25,23 @@ export class Layout {
     return this.connect(router, ls, network);
   }
 
-  route(router: string, ip_prefix: string, nexthop: string, columns: object = {}): this {
-    return this.#append(router, "static_routes", "Logical_Router_Static_Route", {
-      ip_prefix,
-      nexthop,
-      ...columns,
-    });
+  route(router: string, ip_prefix: string, nexthop: string, columns: Row = {}): this {
+    return this.#append(
+      router,
+      "static_routes",
+      "Logical_Router_Static_Route",
+      route(ip_prefix, nexthop, columns),
+    );
   }
 
   /** Removes all routes of lr1, including the one to the network of lr2. */
   isolate(): this {
-    this.#members.set("az1/lr1 static_routes", []);
-    this.fixture
-      .drop("az1.nb", "Logical_Router_Static_Route")
-      .set("az1.nb", "Logical_Router", "lr1", { static_routes: [] });
+    forgetRoutes(this.fixture);
     return this;
   }
 
   advertise(ip_prefix: string): this {
-    const route = { transit_switch: "ts1", availability_zone: "az2", nexthop: "169.254.100.2" };
-    this.fixture.add("ic.sb", "Route", { _uuid: ip_prefix, ip_prefix, origin: "static", ...route });
+    advertise(2, ip_prefix)(this.fixture);
     return this;
   }
 
@@ -78,25 +68,20 @@ export class Layout {
   }
 
   /** Adds a port without a binding to a switch. */
-  port(ls: string, row: Readonly<Record<string, unknown>>): this {
+  port(ls: string, row: Row): this {
     return this.#append(ls, "ports", "Logical_Switch_Port", row);
   }
 
-  #addSwitchPort(router: string, ls: string, port: Readonly<Record<string, unknown>>): this {
+  #addSwitchPort(router: string, ls: string, port: Row): this {
     return this.#append(`${router.slice(0, 3)}/${ls}`, "ports", "Logical_Switch_Port", port);
   }
 
-  #append(parent: string, column: string, table: string, row: Readonly<Record<string, unknown>>): this {
+  #append(parent: string, column: string, table: string, row: Row): this {
     const database = getDatabase(parent);
     const name = getName(parent);
     const parentTable = table === "Logical_Switch_Port" ? "Logical_Switch" : "Logical_Router";
-    const id = String(row.name ?? `row${this.#count++}`);
-    const members = [...(this.#members.get(`${parent} ${column}`) ?? []), id];
-    this.#members.set(`${parent} ${column}`, members);
     if (!this.fixture.has(database, parentTable, name)) this.fixture.add(database, parentTable, { name });
-    this.fixture
-      .add(database, table, { _uuid: id, ...row })
-      .set(database, parentTable, name, { [column]: members });
+    this.fixture.append(database, [parentTable, name, column], table, row);
     return this;
   }
 }

@@ -4,9 +4,9 @@ import { analyzeReachability, findDeclaredChassisFault } from "#analysis/reachab
 import { compareReachability } from "#analysis/reachability/reachability";
 import { listDeclaredPorts } from "#deployment/ports/resolved-ports";
 import { DeploymentState } from "#deployment/state/deployment-state";
+import type { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 import { expectPredictionOfEveryPair } from "#test/harness/analysis/every-pair";
 import { addChassis, addTransitRouterPort } from "#test/unit/deployment/gateway-mutations";
-import type { DeploymentFixture } from "../doctor/deployment-fixture.ts";
 import { createDeploymentWithVms } from "../trace/fixtures.ts";
 
 const toState = ({ dumps }: DeploymentFixture) => new DeploymentState(dumps);

@@ -1,13 +1,12 @@
 // Compares the analysis with a full trace of every pair, in meshes in which single routers differ.
 import { test } from "vitest";
 import { DeploymentState } from "#deployment/state/deployment-state";
+import type { DeploymentFixture, Row } from "#test/harness/analysis/deployment-fixture";
+import { STOPPED } from "#test/harness/analysis/deployment-fixture";
 import { expectPathsOfEveryPair } from "#test/harness/analysis/every-pair";
-import type { DeploymentFixture } from "../doctor/deployment-fixture.ts";
-import { STOPPED } from "../doctor/deployment-fixture.ts";
+import { route } from "#test/harness/analysis/fixture-mutations";
 import type { HubRouter } from "./hub-fixture.ts";
 import { buildHubFixture } from "./hub-fixture.ts";
-
-type Row = Readonly<Record<string, unknown>>;
 
 /** The columns of single routers, by name, and any further change. */
 interface Mesh {
@@ -32,10 +31,6 @@ function buildMesh(mesh: Mesh): DeploymentState {
   });
   mesh.change?.(fixture);
   return new DeploymentState(fixture.dumps);
-}
-
-function route(ip_prefix: string, nexthop: string, columns: Row = {}): Row {
-  return { ip_prefix, nexthop, ...columns };
 }
 
 function policy(match: string, action: string, columns: Row = {}): Partial<HubRouter> {

@@ -3,8 +3,8 @@ import { describePort } from "#analysis/reachability/ends/port-traits";
 import { analyzeReachability } from "#analysis/reachability/index";
 import { omitIrrelevantSettings } from "#core/schema/forwarding-settings";
 import { DeploymentState } from "#deployment/state/deployment-state";
+import type { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 import { expectPathsOfEveryPair } from "#test/harness/analysis/every-pair";
-import type { DeploymentFixture } from "../doctor/deployment-fixture.ts";
 import { buildHubFixture } from "./hub-fixture.ts";
 
 type Change = (fixture: DeploymentFixture, k: number) => unknown;

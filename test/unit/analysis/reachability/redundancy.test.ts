@@ -6,8 +6,8 @@ import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { SimulatedDeployment } from "#operations/pipeline/index";
 import { setZoneDrained } from "#operations/pipeline/simulate/zone-drain";
+import type { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 import { listZoneViews } from "#test/harness/analysis/zone-view";
-import type { DeploymentFixture } from "../doctor/deployment-fixture.ts";
 import { createDeploymentWithVms } from "../trace/fixtures.ts";
 import { addPolicy, addSecondChassis } from "./fixtures.ts";
 

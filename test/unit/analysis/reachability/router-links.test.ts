@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { analyzeReachability } from "#analysis/reachability/index";
 import { listTrafficSources } from "#analysis/routing/traffic-sources";
 import { DeploymentState } from "#deployment/state/deployment-state";
-import type { DeploymentFixture } from "../doctor/deployment-fixture.ts";
+import type { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 import { createDeploymentWithVms } from "../trace/fixtures.ts";
 
 /** Connects a second router to ls2, which keeps only the given VMs. */

@@ -3,8 +3,8 @@ import { expect, test } from "vitest";
 import { analyzeReachability } from "#analysis/reachability/index";
 import { compareReachability, predictReachability } from "#analysis/reachability/reachability";
 import { DeploymentState } from "#deployment/state/deployment-state";
+import type { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 import { expectPathsOfEveryPair, expectPredictionOfEveryPair } from "#test/harness/analysis/every-pair";
-import type { DeploymentFixture } from "../doctor/deployment-fixture.ts";
 import { createDeploymentWithVms } from "../trace/fixtures.ts";
 import { formatPaths, setRoutes } from "./fixtures.ts";
 

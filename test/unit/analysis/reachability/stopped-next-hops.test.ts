@@ -2,14 +2,14 @@
 import { expect, test } from "vitest";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
-import type { Mutation } from "#test/unit/deployment/gateway-mutations";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import { createDeploymentWithVms } from "../trace/fixtures.ts";
 import { addRoutedNetworks } from "./fixtures.ts";
 
 const NETWORK = "172.16.1.0/24";
 
 /** Builds a deployment in which az2 routes a network through both vm2 and vm3. */
-function buildDeployment(...mutations: Mutation[]): DeploymentState {
+function buildDeployment(...mutations: FixtureMutation[]): DeploymentState {
   const fixture = addRoutedNetworks(createDeploymentWithVms(), [NETWORK])
     .add("az2.nb", "Logical_Switch_Port", { name: "vm3", addresses: ["aa:aa:aa:aa:02:11 10.0.2.11"] })
     .set("az2.nb", "Logical_Switch", "ls2", { ports: ["ls2-lr2", "vm2", "vm3"] })
@@ -25,10 +25,10 @@ function buildDeployment(...mutations: Mutation[]): DeploymentState {
 }
 
 const stop =
-  (vm: string): Mutation =>
+  (vm: string): FixtureMutation =>
   (fixture) =>
     fixture.set("az2.sb", "Port_Binding", vm, { chassis: null });
-const disableVm3: Mutation = (fixture) =>
+const disableVm3: FixtureMutation = (fixture) =>
   fixture.set("az2.nb", "Logical_Switch_Port", "vm3", { enabled: false });
 
 test.each([

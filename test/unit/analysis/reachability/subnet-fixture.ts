@@ -2,9 +2,9 @@
 import { getProbedPairs } from "#analysis/reachability/probed-paths";
 import { runSteps } from "#core/util/steps";
 import { DeploymentState } from "#deployment/state/deployment-state";
-import { DeploymentFixture } from "../doctor/deployment-fixture.ts";
+import type { Row } from "#test/harness/analysis/deployment-fixture";
+import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 
-type Row = Readonly<Record<string, unknown>>;
 export type ZoneRules = Partial<
   Record<"policies" | "nat" | "static_routes" | "load_balancer" | "acls", Row[]>
 >;

@@ -4,24 +4,21 @@ import { describeDiversion, findDiversions } from "#analysis/routing/diversions"
 import { listTrafficSources } from "#analysis/routing/traffic-sources";
 import { listProbeAddresses, listTransitRoutes } from "#analysis/routing/transit-routes";
 import { formatAddress, parsePrefix } from "#core/net/prefix";
+import { addPolicies, addRoutes, route, setNb } from "#test/harness/analysis/fixture-mutations";
 import type { Setup } from "../trace/scenarios.ts";
 import {
   addAddressSet,
   addGatewayPort,
   addNeighborRouter,
-  addRoutes,
   deployZone,
   onlyRoutes,
-  route,
-  setNb,
-  setPolicies,
   setVm,
 } from "../trace/scenarios.ts";
 
 const LR2 = "169.254.100.2";
-const drop = (match: string) => setPolicies(1, { match, action: "drop" });
+const drop = (match: string) => addPolicies(1, { match, action: "drop" });
 const reroute = (match: string, ...nexthops: string[]) =>
-  setPolicies(1, { match, action: "reroute", nexthops });
+  addPolicies(1, { match, action: "reroute", nexthops });
 const bySource = (prefix: string, nexthop: string) =>
   addRoutes(1, route(prefix, nexthop, { policy: "src-ip" }));
 
@@ -84,7 +81,7 @@ test.each([
   ["policy 100 (tcp) may divert traffic from 10.0.1.10 to az2 via 10.0.1.9", reroute("tcp", "10.0.1.9")],
   [
     "policy 100 (ip4) may divert traffic from 10.0.1.10 to az2",
-    setPolicies(1, { match: "ip4", action: "jump" }),
+    addPolicies(1, { match: "ip4", action: "jump" }),
   ],
   ["src-ip route 10.0.1.0/25 drops traffic from 10.0.1.10 to az2", bySource("10.0.1.0/25", "discard")],
 ])("describes a diversion as: %s", (text, change) => {

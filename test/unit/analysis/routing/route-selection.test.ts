@@ -11,24 +11,26 @@ import { usesStaticRouting } from "#analysis/routing/static-routing";
 import { buildProbePacket } from "#analysis/routing/transit-routes";
 import { isTranslatedOnIngress } from "#analysis/routing/translated-destinations";
 import { parsePrefix } from "#core/net/prefix";
+import {
+  addLoadBalancers,
+  addNat,
+  addPolicies,
+  addRoutes,
+  nat,
+  route,
+  setIcSb,
+  setNb,
+  setRelease,
+  setRouter,
+} from "#test/harness/analysis/fixture-mutations";
 import type { Setup } from "../trace/scenarios.ts";
 import {
   addAddressSet,
   addGatewayPort,
   addNeighborRouter,
-  addRoutes,
   deployZone,
-  nat,
   onlyRoutes,
   pinRouter,
-  route,
-  setIcSb,
-  setLoadBalancers,
-  setNat,
-  setNb,
-  setPolicies,
-  setRelease,
-  setRouter,
 } from "../trace/scenarios.ts";
 
 const [NETWORK, A, B] = ["10.0.2.0/24", "169.254.100.2", "169.254.100.3"];
@@ -124,17 +126,17 @@ test.each<[string, boolean, Setup]>([
   [
     "a reroute to the transit switch",
     true,
-    [setPolicies(1, { match: "ip4", action: "reroute", nexthops: [A] })],
+    [addPolicies(1, { match: "ip4", action: "reroute", nexthops: [A] })],
   ],
   [
     "a reroute to a VM",
     false,
-    [setPolicies(1, { match: "ip4", action: "reroute", nexthops: ["10.0.1.10"] })],
+    [addPolicies(1, { match: "ip4", action: "reroute", nexthops: ["10.0.1.10"] })],
   ],
   [
     "an allow policy with a next hop",
     false,
-    [setPolicies(1, { match: "ip4", action: "allow", nexthops: [A] })],
+    [addPolicies(1, { match: "ip4", action: "allow", nexthops: [A] })],
   ],
 ])("a router with %s uses static routing: %s", (_, expected, setup) => {
   const { view, router } = deployZone(setup);
@@ -193,8 +195,8 @@ test.each<[string, string | null, Setup]>([
   expect(found && `${found.token} ${found.ports.join()}`).toBe(expected);
 });
 
-const dnat = (more = {}) => setNat(1, nat("dnat", "192.0.2.1", "10.0.1.10", more));
-const vip = (text: string) => setLoadBalancers(1, "lr1", { vips: { [text]: "" } });
+const dnat = (more = {}) => addNat(1, nat("dnat", "192.0.2.1", "10.0.1.10", more));
+const vip = (text: string) => addLoadBalancers(1, "lr1", { vips: { [text]: "" } });
 const SET = addAddressSet(1, "set");
 
 test.each<[string, string[], Setup]>([

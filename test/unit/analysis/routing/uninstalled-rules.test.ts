@@ -1,8 +1,9 @@
 /** Tests which drop ACLs with a named set take effect on a switch. */
 import { expect, test } from "vitest";
+import { acl, addAcls, addIc, setZoneOptions } from "#test/harness/analysis/fixture-mutations";
 import { addAcl } from "../reachability/fixtures.ts";
 import { createDeploymentWithVms, runTrace } from "../trace/fixtures.ts";
-import { acl, addAddressSet, addIc, setAcls, setZoneOptions, testMessages } from "../trace/scenarios.ts";
+import { addAddressSet, testMessages } from "../trace/scenarios.ts";
 
 test.each([
   ["a port group with a port on its switch", "unreachable", "outport == @group", ["vm2"]],
@@ -20,7 +21,7 @@ test.each([
   expect(runTrace(dumps).forward.verdict).toBe(verdict);
 });
 
-const EXCEPTION = setAcls(2, "ls2", acl("to", "ip4.src == $web", "allow"), acl("to", "ip4", "drop"));
+const EXCEPTION = addAcls(2, "ls2", acl("to", "ip4.src == $web", "allow"), acl("to", "ip4", "drop"));
 const NOT_INSTALLED =
   "dropped by an ACL on ls2: ip4; OVN does not install the allow rule (ip4.src == $web), because";
 

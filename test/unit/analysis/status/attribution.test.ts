@@ -4,7 +4,7 @@ import { computeStatus, deriveStatus } from "#analysis/status/status";
 import { summarizeStatus } from "#analysis/status/verdict";
 import { buildTopology } from "#analysis/topology/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
-import { DeploymentFixture, UNRESPONSIVE } from "../doctor/deployment-fixture.ts";
+import { DeploymentFixture, UNRESPONSIVE } from "#test/harness/analysis/deployment-fixture";
 import { buildTenantFixture } from "../doctor/tenant-fixture.ts";
 
 const buildTenants = () => buildTenantFixture(2);

@@ -3,7 +3,7 @@ import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { attributeFindings } from "#analysis/status/attribution";
 import { getFaultOwner } from "#analysis/status/status";
 import { DeploymentState } from "#deployment/state/deployment-state";
-import { DeploymentFixture } from "../doctor/deployment-fixture.ts";
+import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 
 test.each([
   [false, "az1", { kind: "zone", name: "az1" }],

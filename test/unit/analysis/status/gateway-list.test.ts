@@ -6,6 +6,8 @@ import { createLagId } from "#core/model/diagnostics/faults";
 import type { ObservedFault } from "#core/model/gateways/observed-fault";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
 import { DeploymentState } from "#deployment/state/deployment-state";
+import { UNRESPONSIVE, WORKING } from "#test/harness/analysis/deployment-fixture";
+import { buildFixture, setRouterPort } from "#test/harness/analysis/fixture-mutations";
 import {
   addBfdPeer,
   addChassis,
@@ -13,8 +15,7 @@ import {
   assign,
 } from "#test/unit/deployment/gateway-mutations";
 import { buildUnreachable } from "#test/unit/deployment/state/dump-fixtures";
-import { UNRESPONSIVE, WORKING } from "../doctor/deployment-fixture.ts";
-import { buildFixture, requireValue, setRouterPort } from "../fixes/fix-fixtures.ts";
+import { requireValue } from "../fixes/fix-fixtures.ts";
 
 const list = (dumps: DeploymentDumps) => listGateways(new DeploymentState(dumps));
 const describePorts = (dumps: DeploymentDumps) =>
@@ -104,7 +105,7 @@ test("a port is not reported as unbound if IC-SB was not read", () => {
 });
 
 test("a port that is down keeps its own reason if its gateway has failed too", () => {
-  const fixture = setRouterPort("lr1-ts1", { enabled: false })(buildRedundant());
+  const fixture = setRouterPort(1, "lr1-ts1", { enabled: false })(buildRedundant());
   fixture.setLiveness("az1", { gateways: [{ name: "gw1", liveness: UNRESPONSIVE }] });
   expect(describePorts(fixture.dumps)[0]).toMatch(/^down: .*disabled/);
 });

@@ -9,7 +9,8 @@ import { listDownGateways } from "#deployment/gateways/bypassed-gateways";
 import type { ZoneLiveness } from "#deployment/liveness/liveness";
 import { DeploymentState, listUnavailableDatabases } from "#deployment/state/deployment-state";
 import { findMoveWarnings } from "#operations/gateway/drain-checks";
-import type { Mutation } from "#test/unit/deployment/gateway-mutations";
+import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import {
   addBfdPeer,
   addChassis,
@@ -24,20 +25,25 @@ import {
   unbindInAz2,
 } from "#test/unit/deployment/gateway-mutations";
 import { overrideLiveness } from "#test/unit/deployment/override-liveness";
-import { DeploymentFixture } from "../doctor/deployment-fixture.ts";
 import { createDeploymentWithVms } from "../trace/fixtures.ts";
 
-const preferInGroup: Mutation = (fixture) => fixture.set("az1.nb", "HA_Chassis", "gw1", { priority: 1 });
-const tieWithThird: Mutation = (fixture) => fixture.set("az1.nb", "Gateway_Chassis", "gw3", { priority: 7 });
-const tieStandbys: Mutation[] = [addChassis("gw4", "registered"), assign("gw1", "gw3", "gw4"), tieWithThird];
+const preferInGroup: FixtureMutation = (fixture) =>
+  fixture.set("az1.nb", "HA_Chassis", "gw1", { priority: 1 });
+const tieWithThird: FixtureMutation = (fixture) =>
+  fixture.set("az1.nb", "Gateway_Chassis", "gw3", { priority: 7 });
+const tieStandbys: FixtureMutation[] = [
+  addChassis("gw4", "registered"),
+  assign("gw1", "gw3", "gw4"),
+  tieWithThird,
+];
 
-function buildDeployment(...mutations: Mutation[]): DeploymentState {
+function buildDeployment(...mutations: FixtureMutation[]): DeploymentState {
   const fixture = new DeploymentFixture();
   for (const mutate of [addChassis("gw3", "registered"), addBfdPeer, ...mutations]) mutate(fixture);
   return new DeploymentState(fixture.dumps);
 }
 
-test.each<[string, Mutation[], string]>([
+test.each<[string, FixtureMutation[], string]>([
   ["a registered standby", [assign("gw1", "gw3")], "redundant: can fail over to gw3"],
   [
     "a standby with a higher priority",
@@ -100,7 +106,7 @@ test.each<[string, Mutation[], string]>([
   expect(`${port?.state}: ${port?.text}`).toContain(expected);
 });
 
-test.each<[string, string, Mutation[]]>([
+test.each<[string, string, FixtureMutation[]]>([
   ["drained", "a standby", [assign("gw3", "gw1"), bind("gw3"), publish, unbindInAz2]],
   ["still-used", "the binding in IC-SB", [assign("gw3", "gw1"), bind("gw3"), unbindInAz2]],
   ["still-used", "the binding in another zone", [assign("gw3", "gw1"), bind("gw3"), publish]],
@@ -176,7 +182,7 @@ test.each<[string, string, Partial<ZoneLiveness>, string]>([
   expect(`${port?.state}: ${port?.text}`).toBe(expected);
 });
 
-test.each<[string, Mutation[], string]>([
+test.each<[string, FixtureMutation[], string]>([
   ["an equivalent standby", [], "redundant: can fail over to gw3"],
   [
     "a standby with another encapsulation",
@@ -197,15 +203,15 @@ test.each<[string, Mutation[], string]>([
 });
 
 const setChassis =
-  (name: string, columns: Parameters<DeploymentFixture["set"]>[3]): Mutation =>
+  (name: string, columns: Parameters<DeploymentFixture["set"]>[3]): FixtureMutation =>
   (fixture) =>
     fixture.set("az1.sb", "Chassis", name, columns);
 const moveVm =
-  (chassis: string | null): Mutation =>
+  (chassis: string | null): FixtureMutation =>
   (fixture) =>
     fixture.set("az1.sb", "Port_Binding", "vm1", { chassis });
 
-test.each<[string, Mutation[], string, boolean]>([
+test.each<[string, FixtureMutation[], string, boolean]>([
   ["an equivalent standby", [], "redundant", false],
   ["a VM on the active gateway", [moveVm("gw1")], "redundant", false],
   ["a VM on the standby", [moveVm("gw3")], "redundant", false],
@@ -251,7 +257,7 @@ const ownGroup = (...hosts: string[]) => addSbGroup(hosts);
 const ISOLATED = "no-failover: the port needs a third gateway";
 
 // test/e2e/icctl/gateway-loss.long.test.ts checks the rule with real packets.
-test.each<[string, string, Mutation[]]>([
+test.each<[string, string, FixtureMutation[]]>([
   ["VMs only on the gateways", ISOLATED, [ownGroup("gw1", "gw3")]],
   ["a drained standby", "no-failover: gw3 is drained", [ownGroup("gw1"), drain("gw3")]],
   ["a VM on a hypervisor", "redundant", [ownGroup("hv5")]],

@@ -9,11 +9,11 @@ import { computeStatus, deriveStatus, getFaultOwner, selectShownStatus } from "#
 import { buildTopology } from "#analysis/topology/index";
 import { selectDomains } from "#deployment/scope/select-domains";
 import { DeploymentState } from "#deployment/state/deployment-state";
+import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
+import { setRouterPort } from "#test/harness/analysis/fixture-mutations";
 import { buildUnreachable } from "#test/unit/deployment/state/dump-fixtures";
 import { addAssertion } from "../doctor/cases/ports.ts";
-import { DeploymentFixture } from "../doctor/deployment-fixture.ts";
 import { buildTenantFixture, releasePort } from "../doctor/tenant-fixture.ts";
-import { setRouterPort } from "../fixes/fix-fixtures.ts";
 import { createDeploymentWithVms } from "../trace/fixtures.ts";
 import { buildTaggedTenants, selectRed } from "./tagged-tenants.ts";
 
@@ -22,7 +22,7 @@ const listTenants = ({ transits }: DeploymentStatus) =>
 const listZoneStates = ({ zones }: DeploymentStatus) => zones.map(({ state }) => state);
 
 describe("with a disabled port of the tenant blue", async () => {
-  const all = await buildTaggedTenants(setRouterPort("r1-2-ts1", { enabled: false }));
+  const all = await buildTaggedTenants(setRouterPort(1, "r1-2-ts1", { enabled: false }));
   const red = selectRed(all);
   const report = runChecks(all, DOCTOR_CHECKS);
   const redReport = runChecks(red, DOCTOR_CHECKS);

@@ -6,18 +6,19 @@ import { describeStage, getZoneMode } from "#analysis/status/stages";
 import { detectVersions } from "#analysis/status/versions";
 import { SCHEMAS } from "#core/model/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
-import { buildUnreachable } from "#test/unit/deployment/state/dump-fixtures";
-import type { FixtureMutation } from "../doctor/cases/mutations.ts";
-import { forgetRoutes, noChange, setZoneOptions } from "../doctor/cases/mutations.ts";
-import { DeploymentFixture, UNRESPONSIVE } from "../doctor/deployment-fixture.ts";
+import { DeploymentFixture, UNRESPONSIVE } from "#test/harness/analysis/deployment-fixture";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import {
   addOwnRoute,
   buildFixture,
-  loadAz1,
-  requireValue,
+  forgetRoutes,
   runOvn,
   setRouterPort,
-} from "../fixes/fix-fixtures.ts";
+  setZoneOptions,
+} from "#test/harness/analysis/fixture-mutations";
+import { buildUnreachable } from "#test/unit/deployment/state/dump-fixtures";
+import { noChange } from "../doctor/cases/mutations.ts";
+import { loadAz1, requireValue } from "../fixes/fix-fixtures.ts";
 
 const UNTESTED = { state: "unknown", text: "was not tested", hint: "" } as const;
 const setLiveness =
@@ -65,7 +66,7 @@ test.each<[StatusStage, string, FixtureMutation]>([
 
 test.each<[string, FixtureMutation]>([
   ["active", noChange],
-  ["drained", setZoneOptions({ "ic-route-adv": "false", "ovn-ic-drained": "true" })],
+  ["drained", setZoneOptions(1, { "ic-route-adv": "false", "ovn-ic-drained": "true" })],
   ["unattached", (fixture) => fixture.drop("ic.sb", "Port_Binding", "ts1-az1")],
 ])("a zone has the mode %s", (mode, mutate) => {
   const { deployment, zone } = loadAz1(mutate);
@@ -102,7 +103,7 @@ const removeAddresses: FixtureMutation = (fixture) =>
 test.each<[string | null, string, FixtureMutation[]]>([
   [null, "healthy", []],
   ["warning", "healthy", [removeAddresses]],
-  ["error", "failed", [removeAddresses, setRouterPort("lr1-ts1", { enabled: false })]],
+  ["error", "failed", [removeAddresses, setRouterPort(1, "lr1-ts1", { enabled: false })]],
 ])("a diagnosis has the highest severity, %s, and the state %s", (severity, state, mutations) => {
   expect(diagnoseDeployment(loadAz1(...mutations).deployment)).toMatchObject({ severity, state });
 });

@@ -2,7 +2,7 @@
 import type { DeploymentStatus, Health, TenantStatus, ZoneStatus } from "#analysis/status/status";
 import { computeStatus } from "#analysis/status/status";
 import { DeploymentState } from "#deployment/state/deployment-state";
-import { DeploymentFixture } from "../doctor/deployment-fixture.ts";
+import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 import { requireValue } from "../fixes/fix-fixtures.ts";
 
 export const HEALTHY: DeploymentStatus = computeStatus(new DeploymentState(new DeploymentFixture().dumps));

@@ -13,9 +13,9 @@ import { runSteps } from "#core/util/steps";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { readSnapshot, writeSnapshot } from "#deployment/state/snapshot";
+import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 import { buildUnreachable } from "#test/unit/deployment/state/dump-fixtures";
 import { addOtherTenantPort } from "../doctor/cases/mutations.ts";
-import { DeploymentFixture } from "../doctor/deployment-fixture.ts";
 import { addAcl, addPolicy, setRoutes } from "../reachability/fixtures.ts";
 import { createDeploymentWithVms } from "../trace/fixtures.ts";
 

@@ -1,7 +1,7 @@
 /** The tenants red and blue, which share ts1 and are separated by route tags. */
 import { selectDomains } from "#deployment/scope/select-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import type { FixtureMutation } from "../doctor/cases/mutations.ts";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import { noChange } from "../doctor/cases/mutations.ts";
 import { buildHubFixture, convergeFixture } from "../reachability/hub-fixture.ts";
 

@@ -7,9 +7,9 @@ import { renderTree } from "#commands/icctl/subcommands/topology/tree";
 import { selectPalette } from "#commands/shared/colors";
 import { selectDomains } from "#deployment/scope/select-domains";
 import { DeploymentState } from "#deployment/state/deployment-state";
-import type { FixtureMutation } from "../doctor/cases/mutations.ts";
+import { UNRESPONSIVE } from "#test/harness/analysis/deployment-fixture";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import { down, record, up } from "../doctor/cases/tunnels.ts";
-import { UNRESPONSIVE } from "../doctor/deployment-fixture.ts";
 import { buildTenantFixture, releasePort } from "../doctor/tenant-fixture.ts";
 
 const SWITCHES = ["ts1", "ts2", "ts3"];

@@ -17,12 +17,19 @@ import { applyPatch, createJsonPatch } from "#analysis/topology/json-patch";
 import { describePortRouter } from "#analysis/topology/model";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
 import { DeploymentState } from "#deployment/state/deployment-state";
+import { STOPPED } from "#test/harness/analysis/deployment-fixture";
+import {
+  buildFixture,
+  forgetRoutes,
+  setRouter,
+  setRouterPort,
+  setZoneOptions,
+} from "#test/harness/analysis/fixture-mutations";
 import { addTransitRouterPort } from "#test/unit/deployment/gateway-mutations";
 import { buildUnreachable } from "#test/unit/deployment/state/dump-fixtures";
 import { aggregateInAz2 } from "../doctor/cases/aggregates.ts";
-import { forgetRoutes, setPortOptions, setZoneOptions } from "../doctor/cases/mutations.ts";
-import { STOPPED } from "../doctor/deployment-fixture.ts";
-import { buildFixture, nbRef, requireValue, setRouter, setRouterPort } from "../fixes/fix-fixtures.ts";
+import { setPortOptions } from "../doctor/cases/mutations.ts";
+import { nbRef, requireValue } from "../fixes/fix-fixtures.ts";
 import { addAcl } from "../reachability/fixtures.ts";
 import { HEALTHY, withTenants, withUnreadIc, withZones } from "../status/status-fixtures.ts";
 import { createDeploymentWithVms } from "../trace/fixtures.ts";
@@ -32,7 +39,7 @@ function build(dumps: DeploymentDumps) {
   return buildTopology(deployment, runChecks(deployment, DOCTOR_CHECKS));
 }
 
-const disablePort = setRouterPort("lr1-ts1", { enabled: false });
+const disablePort = setRouterPort(1, "lr1-ts1", { enabled: false });
 const healthy = build(createDeploymentWithVms().dumps);
 const broken = build(disablePort(createDeploymentWithVms()).dumps);
 const port = requireValue(healthy.transits[0]?.ports[0]);
@@ -59,7 +66,7 @@ test("a port is bound only if both its zone and IC-SB have a gateway", () => {
 
 test("a port is labeled with its router and that router's name in Neutron, or else with its own name", () => {
   const { transits } = build(
-    buildFixture(setRouter({ external_ids: { "neutron:router_name": "edge" } })).dumps,
+    buildFixture(setRouter(1, { external_ids: { "neutron:router_name": "edge" } })).dumps,
   );
   const ports = [...(transits[0]?.ports ?? []), { ...port, router: null }];
   expect(ports.map(describePortRouter)).toEqual(["lr1 (edge)", "lr2", "ts1-az1"]);
@@ -78,7 +85,7 @@ test("an aggregate and its suppressed route are marked, and sorted by prefix", (
 
 test("a rule chain names the rule that fails next", () => {
   const options = [
-    setZoneOptions({ "ic-route-learn": "false" }),
+    setZoneOptions(1, { "ic-route-learn": "false" }),
     setPortOptions({ "ic-route-deny-learn": "10.0.0.0/8" }),
   ];
   const { ruleChains } = build(buildFixture(forgetRoutes, ...options).dumps);

@@ -11,8 +11,8 @@ import {
 import { orderMatrix } from "#analysis/topology/matrix-order";
 import { formatGatewayDrainOption } from "#core/model/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
+import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 import { CASES } from "../doctor/cases/all.ts";
-import { DeploymentFixture } from "../doctor/deployment-fixture.ts";
 
 const buildDeploymentTopology = (deployment: DeploymentState) =>
   buildTopology(deployment, runChecks(deployment, DOCTOR_CHECKS));

@@ -2,18 +2,20 @@
 import { expect, test } from "vitest";
 import {
   acl,
+  addAcls,
+  addLoadBalancers,
   addNb,
   addSwitchPorts,
-  describePaths,
-  onlyRoutes,
-  pinRouter,
-  setAcls,
-  setLoadBalancers,
   setNb,
   setRelease,
   setSb,
-  setVm,
   setZoneOptions,
+} from "#test/harness/analysis/fixture-mutations";
+import {
+  describePaths,
+  onlyRoutes,
+  pinRouter,
+  setVm,
   testMessages,
   testRequestSets,
   testTraces,
@@ -21,7 +23,7 @@ import {
   traceBranches,
 } from "./scenarios.ts";
 
-const onServer = (...rows: Record<string, unknown>[]) => setAcls(2, "ls2", ...rows);
+const onServer = (...rows: Record<string, unknown>[]) => addAcls(2, "ls2", ...rows);
 const DEFAULT_DROP = setZoneOptions(2, { default_acl_drop: "true" });
 const NO_INVALID_MATCH = setZoneOptions(2, { use_ct_inv_match: "false" });
 const AFTER_LB = { options: { "apply-after-lb": "true" } };
@@ -33,7 +35,7 @@ const secure = (n: 1 | 2, address: string) =>
 
 /** Allows the request on az2's copy of the transit switch, and drops the reply unless it is tracked. */
 const onTransit = (action = "allow-related") =>
-  setAcls(2, "ts1", acl("to", REQUEST, action), acl("from", REPLY, "drop"));
+  addAcls(2, "ts1", acl("to", REQUEST, action), acl("from", REPLY, "drop"));
 const TRACK = setNb(2, "Logical_Switch_Port", "ts1-az2", { options: { enable_router_port_acl: "true" } });
 const STATELESS_REQUEST = onServer(
   acl("to", REQUEST, "allow-stateless"),
@@ -41,7 +43,7 @@ const STATELESS_REQUEST = onServer(
 );
 const BALANCED_STATELESS_REQUEST = [
   onServer(acl("to", REQUEST, "allow-stateless")),
-  setLoadBalancers(2, "ls2", LOAD_BALANCER),
+  addLoadBalancers(2, "ls2", LOAD_BALANCER),
 ];
 
 testTraces([
@@ -102,13 +104,13 @@ testTraces([
   ],
   [
     "a drop for a remote ingress port",
-    [setAcls(2, "ts1", acl("to", 'inport == "ts1-az1"', "drop"))],
+    [addAcls(2, "ts1", acl("to", 'inport == "ts1-az1"', "drop"))],
     "vm1 vm2",
     "acl",
   ],
   [
     "a drop for another remote ingress port",
-    [setAcls(2, "ts1", acl("to", 'inport == "ts1-az3"', "drop"))],
+    [addAcls(2, "ts1", acl("to", 'inport == "ts1-az3"', "drop"))],
     "vm1 vm2",
     "ok",
   ],
@@ -122,7 +124,7 @@ testTraces([
   ["default_acl_drop without ACLs on 23.03", [DEFAULT_DROP, setRelease(2, "23.03.1")], "vm1 vm2", "ok", "ok"],
   [
     "default_acl_drop with an empty load balancer on 23.03",
-    [DEFAULT_DROP, setRelease(2, "23.03.1"), setLoadBalancers(2, "ls2", {})],
+    [DEFAULT_DROP, setRelease(2, "23.03.1"), addLoadBalancers(2, "ls2", {})],
     "vm1 vm2",
     "ok",
   ],
@@ -169,7 +171,7 @@ testTraces([
   ],
   [
     "a request that another switch allows, and a drop for the reply",
-    [setAcls(2, "ts1", acl("to", REQUEST, "allow")), onServer(acl("from", REPLY, "drop"))],
+    [addAcls(2, "ts1", acl("to", REQUEST, "allow")), onServer(acl("from", REPLY, "drop"))],
     "vm1 vm2",
     "ok",
     "acl",
@@ -220,14 +222,14 @@ testTraces([
   ],
   [
     "enable_router_port_acl and a stateless request",
-    [setAcls(2, "ts1", acl("to", REQUEST, "allow-stateless"), acl("to", "tcp", "allow-related")), TRACK],
+    [addAcls(2, "ts1", acl("to", REQUEST, "allow-stateless"), acl("to", "tcp", "allow-related")), TRACK],
     "vm1 vm2",
     "ok",
     "untracked-reply",
   ],
   [
     "enable_router_port_acl and a stateless UDP request",
-    [setAcls(2, "ts1", acl("to", REQUEST, "allow-stateless"), acl("to", "tcp", "allow-related")), TRACK],
+    [addAcls(2, "ts1", acl("to", REQUEST, "allow-stateless"), acl("to", "tcp", "allow-related")), TRACK],
     "vm1 vm2 udp 53",
     "ok",
     "ok",
@@ -247,7 +249,7 @@ testMessages([
   [[onTransit(), TRACK, setRelease(2, "25.03.0")], "vm1 vm2", `${UNSUPPORTED} with this ovn-northd`],
   [[onTransit(), TRACK, pinRouter(2)], "vm1 vm2", `${UNSUPPORTED} without a distributed gateway port`],
   [
-    [onTransit(), TRACK, setLoadBalancers(2, "ts1", LOAD_BALANCER)],
+    [onTransit(), TRACK, addLoadBalancers(2, "ts1", LOAD_BALANCER)],
     "vm1 vm2",
     `${UNSUPPORTED} on a switch with a load balancer`,
   ],
@@ -305,12 +307,12 @@ test.each([
 );
 
 test("an allowing ACL is a step of the request, but not of ARP", () => {
-  const [path] = trace([setAcls(1, "ls1", acl("from", 'inport == "vm1"', "allow"))]).forward.paths;
+  const [path] = trace([addAcls(1, "ls1", acl("from", 'inport == "vm1"', "allow"))]).forward.paths;
   expect(path?.steps.filter(({ kind }) => kind === "acl")).toMatchObject([{ zone: "az1", action: "allow" }]);
 });
 
 const NETWORKS = "10.0.1.50%lr1 10.0.2.50%lr2";
-const ONLY_FROM_VM1 = setAcls(1, "ls1", acl("from", 'inport == "vm1"', "allow"), acl("from", "ip4", "drop"));
+const ONLY_FROM_VM1 = addAcls(1, "ls1", acl("from", 'inport == "vm1"', "allow"), acl("from", "ip4", "drop"));
 const ONLY_TO_VM2 = onServer(acl("to", 'outport == "vm2"', "allow"), acl("to", "ip4", "drop"));
 
 testRequestSets([
@@ -341,7 +343,7 @@ testRequestSets([
   ],
   [
     "a drop before a disabled port",
-    [setAcls(1, "ls1", acl("from", "ip4", "drop")), setVm(2, { enabled: false })],
+    [addAcls(1, "ls1", acl("from", "ip4", "drop")), setVm(2, { enabled: false })],
     "vm1 vm2",
     "acl",
   ],

@@ -3,7 +3,8 @@ import { expect, test } from "vitest";
 import { suggestFaultFixes } from "#analysis/faults/catalog";
 import type { TraceService } from "#analysis/routing/packet";
 import { DeploymentState } from "#deployment/state/deployment-state";
-import type { DeploymentFixture } from "../doctor/deployment-fixture.ts";
+import type { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
+import { setRelease } from "#test/harness/analysis/fixture-mutations";
 import { createDeploymentWithVms, runTrace, summarizeVerdict } from "./fixtures.ts";
 
 const REACHABLE = "reachable -";
@@ -14,11 +15,6 @@ function summarize(fixture: DeploymentFixture, to = "vm2", service: TraceService
   const result = runTrace(fixture.dumps, "vm1", to, service);
   return [result.forward, result.return].map(summarizeVerdict);
 }
-
-const setRelease = (fixture: DeploymentFixture, zone: "az1" | "az2", version: string) =>
-  fixture.set(`${zone}.nb`, "NB_Global", zone, {
-    options: { northd_internal_version: `${version}-20.0.0-0.0` },
-  });
 
 const createFloatingIp = () =>
   createDeploymentWithVms()
@@ -131,7 +127,10 @@ test.each([
       addresses: ["unknown"],
       options: { network_name: "phys" },
     };
-    const fixture = setRelease(createDeploymentWithVms(), "az1", version)
+    const fixture = setRelease(
+      1,
+      version,
+    )(createDeploymentWithVms())
       .add("az1.nb", "Logical_Switch_Port", localnet)
       .set("az1.nb", "Logical_Switch", "ts1", { ports: ["ts1-az1", "ts1-az2", "ln"] })
       .set("az1.nb", "NB_Global", "az1", { options: { always_tunnel: tunnel } })
@@ -173,8 +172,11 @@ test.each([
   ["22.03.8", "unknown unsupported?"],
   ["22.06.0", REACHABLE],
 ])("NAT and a switch's load balancer on OVN %s are %s", (version, verdict) => {
-  expect(summarize(setRelease(createFloatingIp(), "az2", version), FLOATING_IP)[0]).toBe(verdict);
-  const balanced = setRelease(createDeploymentWithVms(), "az1", version)
+  expect(summarize(setRelease(2, version)(createFloatingIp()), FLOATING_IP)[0]).toBe(verdict);
+  const balanced = setRelease(
+    1,
+    version,
+  )(createDeploymentWithVms())
     .add("az1.nb", "Load_Balancer", { name: "lb", vips: { "192.0.2.1": "10.0.2.10" } })
     .set("az1.nb", "Logical_Switch", "ls1", { load_balancer: ["lb"] });
   expect(summarize(balanced, "192.0.2.1")[0]).toBe(verdict);
@@ -195,7 +197,10 @@ test.each(["25.03.0", "26.03.1"])(
   "a next hop in the networks of two ports is unknown on OVN %s",
   (version) => {
     const create = (network: string) =>
-      setRelease(createDeploymentWithVms(), "az1", version).set("az1.nb", "Logical_Router_Port", "lr1-ls1", {
+      setRelease(
+        1,
+        version,
+      )(createDeploymentWithVms()).set("az1.nb", "Logical_Router_Port", "lr1-ls1", {
         networks: ["10.0.1.1/24", network],
       });
     expect(summarize(create("169.254.0.1/16"))[0]).toMatch(/^unknown unsupported\?/);

@@ -8,36 +8,38 @@ import {
   predictChassisDependencies,
 } from "#analysis/trace/index";
 import { listRoutingDomains } from "#deployment/domains/routing-domains";
-import type { Setup } from "./scenarios.ts";
 import {
   acl,
-  addGatewayPort,
-  addHypervisor,
+  addAcls,
+  addLoadBalancers,
+  addNat,
+  addPolicies,
+  addQos,
   addRoutes,
   addSb,
   addSwitchPorts,
+  nat,
+  route,
+  setNb,
+  setSb,
+} from "#test/harness/analysis/fixture-mutations";
+import type { Setup } from "./scenarios.ts";
+import {
+  addGatewayPort,
+  addHypervisor,
   configureChassis,
   deploy,
   LOCALNET_PORT,
   moveVm,
-  nat,
   pinRouter,
-  route,
-  setAcls,
-  setLoadBalancers,
-  setNat,
-  setNb,
-  setPolicies,
-  setQos,
-  setSb,
   traceBranches,
 } from "./scenarios.ts";
 
-const SNAT = setNat(1, nat("snat", "169.254.100.1", "10.0.1.0/24"));
+const SNAT = addNat(1, nat("snat", "169.254.100.1", "10.0.1.0/24"));
 const LOAD_BALANCER = { vips: { "192.0.2.1": "10.0.2.10" } };
-const STATEFUL = setAcls(1, "ls1", acl("from", "ip4", "allow-related"));
+const STATEFUL = addAcls(1, "ls1", acl("from", "ip4", "allow-related"));
 const USERSPACE = configureChassis(1, "gw1", { "datapath-type": "netdev" });
-const MARK = setPolicies(1, { match: "ip4", action: "allow", options: { pkt_mark: "1" } });
+const MARK = addPolicies(1, { match: "ip4", action: "allow", options: { pkt_mark: "1" } });
 const BRIDGED = setNb(1, "Logical_Router_Port", "lr1-ts1", { options: { "redirect-type": "bridged" } });
 const PHYSICAL = addSwitchPorts(1, "ls1", LOCALNET_PORT);
 
@@ -50,11 +52,11 @@ test.each<[string, string, string[], Setup]>([
     "an ACL for another port",
     "vm1 vm2",
     ["routes"],
-    [setAcls(1, "ls1", acl("from", 'inport == "vm9"', "drop"))],
+    [addAcls(1, "ls1", acl("from", 'inport == "vm9"', "drop"))],
   ],
   ["SNAT", "vm1 vm2", ["nat", "protocol", "routes"], [SNAT]],
   ["a gateway router", "vm1 vm2", ["protocol", "routes"], [pinRouter(1)]],
-  ["a load balancer", "vm1 vm2", ["load-balancers", "routes"], [setLoadBalancers(1, "ls1", LOAD_BALANCER)]],
+  ["a load balancer", "vm1 vm2", ["load-balancers", "routes"], [addLoadBalancers(1, "ls1", LOAD_BALANCER)]],
   [
     "a route via the destination",
     "vm1 vm2",
@@ -73,7 +75,7 @@ test.each([
 ])(
   "a set of requests that meets the ACL action %s on the transit switch records the crossings %j",
   (action, expected) => {
-    const { lookups } = traceBranches([setAcls(1, "ts1", acl("from", "ip4", action))], "vm1 vm2", {});
+    const { lookups } = traceBranches([addAcls(1, "ts1", acl("from", "ip4", action))], "vm1 vm2", {});
     expect(lookups.flatMap(({ table }) => (table.kind === "crossing" ? table.port : []))).toEqual(expected);
   },
 );
@@ -112,18 +114,18 @@ test.each<[string, string[], Setup]>([
   ["a localnet port", ["localnet"], [PHYSICAL]],
   ["a port of type switch", ["localnet"], [addSwitchPorts(1, "ls1", { name: "link", type: "switch" })]],
   ["a marking policy", ["packet-mark"], [MARK]],
-  ["another policy", [], [setPolicies(1, { match: "ip4", action: "allow" })]],
+  ["another policy", [], [addPolicies(1, { match: "ip4", action: "allow" })]],
   [
     "a marking QoS rule",
     ["packet-mark"],
-    [setQos(1, "ls1", { direction: "from-lport", match: "ip4", action: { mark: 1 } })],
+    [addQos(1, "ls1", { direction: "from-lport", match: "ip4", action: { mark: 1 } })],
   ],
   ["a bridged redirect", ["bridged-redirect"], [BRIDGED]],
   ["a second gateway port", ["delivery", "gateway-access"], [addGatewayPort(1)]],
   ["a VM on the transit switch", ["gateway-access"], [addSwitchPorts(1, "ts1", { name: "vm9" })]],
   ["SNAT", ["connection"], [SNAT]],
-  ["a switch's load balancer", ["connection"], [setLoadBalancers(1, "ls1", LOAD_BALANCER)]],
-  ["a router's load balancer", ["connection", "load-balancer"], [setLoadBalancers(1, "lr1", LOAD_BALANCER)]],
+  ["a switch's load balancer", ["connection"], [addLoadBalancers(1, "ls1", LOAD_BALANCER)]],
+  ["a router's load balancer", ["connection", "load-balancer"], [addLoadBalancers(1, "lr1", LOAD_BALANCER)]],
   [
     "enable_router_port_acl",
     ["connection"],
@@ -154,7 +156,7 @@ test.each<[string, string, string[], Setup]>([
     "a router's load balancer",
     "vm1 192.0.2.1",
     ["connection", "load-balancer"],
-    [setLoadBalancers(1, "lr1", LOAD_BALANCER)],
+    [addLoadBalancers(1, "lr1", LOAD_BALANCER)],
   ],
 ])("with %s, the request %s depends on %j", (_, query, expected, setup) => {
   expect(listSubjects(record(setup, query))).toEqual(expected);

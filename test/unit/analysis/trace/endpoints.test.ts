@@ -2,19 +2,9 @@
 import { expect, test } from "vitest";
 import { findTraceEndpoints, listHostChassis } from "#analysis/trace/index";
 import { formatAddress } from "#core/net/prefix";
+import { addNb, addSb, addSwitchPorts, combine } from "#test/harness/analysis/fixture-mutations";
 import type { Setup } from "./scenarios.ts";
-import {
-  addGatewayPort,
-  addNb,
-  addSb,
-  addSwitchPorts,
-  combine,
-  deploy,
-  deployZone,
-  setVm,
-  testTraces,
-  trace,
-} from "./scenarios.ts";
+import { addGatewayPort, deploy, deployZone, setVm, testTraces, trace } from "./scenarios.ts";
 
 const NAMED = [
   setVm(1, {

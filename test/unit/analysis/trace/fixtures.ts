@@ -5,8 +5,8 @@ import type { TraceDirection, TraceEndpoint, TraceResult } from "#analysis/trace
 import { findTraceEndpoints, tracePacket } from "#analysis/trace/index";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
 import { DeploymentState } from "#deployment/state/deployment-state";
+import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 import { labelToUuid } from "#test/harness/memory/fixture-database";
-import { DeploymentFixture } from "../doctor/deployment-fixture.ts";
 
 /** Creates `vm1` (10.0.1.10) on `ls1` behind `lr1` in az1, and likewise `vm2` in az2. */
 export function createDeploymentWithVms(fixture = new DeploymentFixture()): DeploymentFixture {

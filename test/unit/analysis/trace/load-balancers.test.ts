@@ -3,18 +3,20 @@ import { expect, test } from "vitest";
 import { listUnprobedBackends } from "#analysis/trace/index";
 import {
   acl,
-  addGatewayPort,
+  addAcls,
+  addLoadBalancers,
   addNb,
   addRoutes,
   addSb,
+  route,
+  setRelease,
+  setRouter,
+} from "#test/harness/analysis/fixture-mutations";
+import {
+  addGatewayPort,
   deployZone,
   moveVm,
   pinRouter,
-  route,
-  setAcls,
-  setLoadBalancers,
-  setRelease,
-  setRouter,
   testMessages,
   testRequestSets,
   testTraces,
@@ -26,9 +28,9 @@ const [PING, WEB] = [`vm1 ${VIP}`, `vm1 ${VIP} tcp 80`];
 const [BALANCED, RESTORED] = [`lb=${VM2} ok`, `lb=${VIP} ok`];
 const plain = (more = {}) => ({ vips: { [VIP]: VM2 }, ...more });
 const web = (more = {}) => ({ vips: { [`${VIP}:80`]: `${VM2}:8080` }, ...more });
-const onSwitch = (...rows: Record<string, unknown>[]) => setLoadBalancers(1, "ls1", ...rows);
-const onRouter = (more = {}) => setLoadBalancers(1, "lr1", plain(more));
-const onRemoteRouter = (more = {}) => setLoadBalancers(2, "lr2", { vips: { [TRANSIT_VIP]: VM2 }, ...more });
+const onSwitch = (...rows: Record<string, unknown>[]) => addLoadBalancers(1, "ls1", ...rows);
+const onRouter = (more = {}) => addLoadBalancers(1, "lr1", plain(more));
+const onRemoteRouter = (more = {}) => addLoadBalancers(2, "lr2", { vips: { [TRANSIT_VIP]: VM2 }, ...more });
 const REMOTE = `vm1 ${TRANSIT_VIP}`;
 const TEMPLATE = { vips: { "^vip": "^backends" }, options: { template: "true" } };
 const RESPONDER = { options: { neighbor_responder: "none" } };
@@ -58,13 +60,13 @@ testTraces([
   ],
   [
     "an ACL for the backend's port",
-    [onSwitch(web()), setAcls(2, "ls2", acl("to", "tcp.dst == 8080", "drop"))],
+    [onSwitch(web()), addAcls(2, "ls2", acl("to", "tcp.dst == 8080", "drop"))],
     WEB,
     `lb=${VM2} acl`,
   ],
   [
     "an ACL for the port of a VIP without ports",
-    [onSwitch(plain()), setAcls(2, "ls2", acl("to", "tcp.dst == 80", "drop"))],
+    [onSwitch(plain()), addAcls(2, "ls2", acl("to", "tcp.dst == 80", "drop"))],
     WEB,
     `lb=${VM2} acl`,
   ],
@@ -96,13 +98,13 @@ testTraces([
   ],
   [
     "a switch's VIP for a packet from its router",
-    [setLoadBalancers(2, "ls2", { vips: { [VM2]: "10.0.2.77" } })],
+    [addLoadBalancers(2, "ls2", { vips: { [VM2]: "10.0.2.77" } })],
     "vm1 vm2",
     "ok",
   ],
   [
     "a VIP with the address of a reply's destination",
-    [setLoadBalancers(2, "ls2", { vips: { [VM1]: "10.0.2.77" } })],
+    [addLoadBalancers(2, "ls2", { vips: { [VM1]: "10.0.2.77" } })],
     "vm1 vm2",
     "ok",
     "ok",
@@ -110,16 +112,16 @@ testTraces([
   ["a template on a switch", [onSwitch(TEMPLATE)], "vm1 vm2", "unsupported?"],
   [
     "a template that allow-stateless bypasses",
-    [onSwitch(TEMPLATE), setAcls(1, "ls1", acl("from", "ip4", "allow-stateless"))],
+    [onSwitch(TEMPLATE), addAcls(1, "ls1", acl("from", "ip4", "allow-stateless"))],
     "vm1 vm2",
     "ok",
   ],
-  ["a template on a router", [setLoadBalancers(1, "lr1", TEMPLATE)], "vm1 vm2", "unsupported?"],
+  ["a template on a router", [addLoadBalancers(1, "lr1", TEMPLATE)], "vm1 vm2", "unsupported?"],
   ["skip_snat", [onSwitch(plain({ options: { skip_snat: "true" } }))], PING, `lb=${VM2} unsupported?`],
   ["neighbor_responder for a routed VIP", [onSwitch(plain(RESPONDER))], PING, BALANCED],
   [
     "neighbor_responder for a VIP in the client's subnet",
-    [setLoadBalancers(1, "lr1", { vips: { "10.0.1.99": VM2 }, ...RESPONDER })],
+    [addLoadBalancers(1, "lr1", { vips: { "10.0.1.99": VM2 }, ...RESPONDER })],
     "vm1 10.0.1.99",
     `lb=${VM2} unsupported?`,
   ],
@@ -131,13 +133,13 @@ testTraces([
   ],
   [
     "neighbor_responder for a VIP behind a next hop",
-    [setLoadBalancers(2, "lr2", plain(RESPONDER)), addRoutes(1, route(VIP, "169.254.100.2"))],
+    [addLoadBalancers(2, "lr2", plain(RESPONDER)), addRoutes(1, route(VIP, "169.254.100.2"))],
     PING,
     BALANCED,
   ],
   [
     "an ACL that drops the backend's address before load balancing",
-    [onSwitch(plain()), setAcls(1, "ls1", acl("from", `ip4.dst == ${VM2}`, "drop"))],
+    [onSwitch(plain()), addAcls(1, "ls1", acl("from", `ip4.dst == ${VM2}`, "drop"))],
     PING,
     `lb=${VM2} acl?`,
   ],
@@ -145,7 +147,7 @@ testTraces([
     "an ACL that drops the backend's address after load balancing",
     [
       onSwitch(plain()),
-      setAcls(1, "ls1", acl("from", `ip4.dst == ${VM2}`, "drop", { options: { "apply-after-lb": "true" } })),
+      addAcls(1, "ls1", acl("from", `ip4.dst == ${VM2}`, "drop", { options: { "apply-after-lb": "true" } })),
     ],
     PING,
     `lb=${VM2} acl`,
@@ -167,19 +169,19 @@ testTraces([
   ],
   [
     "a router's VIP in the transit subnet, from a hypervisor",
-    [setLoadBalancers(1, "lr1", { vips: { [TRANSIT_VIP]: VM2 } }), moveVm(1)],
+    [addLoadBalancers(1, "lr1", { vips: { [TRANSIT_VIP]: VM2 } }), moveVm(1)],
     REMOTE,
     "not-translated",
   ],
   [
     "a router's VIP that another router also has, from a hypervisor",
-    [setLoadBalancers(1, "lr1", { vips: { "169.254.100.2": VM2 } }), moveVm(1)],
+    [addLoadBalancers(1, "lr1", { vips: { "169.254.100.2": VM2 } }), moveVm(1)],
     "vm1 169.254.100.2",
     "ok",
   ],
   [
     "a router's own address as a VIP",
-    [setLoadBalancers(2, "lr2", { vips: { "169.254.100.2:80": `${VM2}:80` } })],
+    [addLoadBalancers(2, "lr2", { vips: { "169.254.100.2:80": `${VM2}:80` } })],
     "vm1 lr2-ts1 tcp 80",
     BALANCED,
   ],
@@ -327,7 +329,7 @@ testRequestSets([
   ["an unused transit address", [], REMOTE, "no-neighbor"],
   [
     "an unused transit address next to a template",
-    [setLoadBalancers(2, "lr2", TEMPLATE)],
+    [addLoadBalancers(2, "lr2", TEMPLATE)],
     REMOTE,
     "unsupported?+no-neighbor?",
   ],
@@ -336,7 +338,7 @@ testRequestSets([
 testTraces([
   [
     "an unused transit address next to a template",
-    [setLoadBalancers(2, "lr2", TEMPLATE)],
+    [addLoadBalancers(2, "lr2", TEMPLATE)],
     REMOTE,
     "no-neighbor",
   ],

@@ -1,18 +1,20 @@
 /** The selection of NAT rules, and the connections that translate the replies. */
 import { expect, test } from "vitest";
 import {
-  addAddressSet,
-  addGatewayPort,
+  addNat,
   addNb,
-  addNeighborRouter,
   addRoutes,
   nat,
-  pinRouter,
   route,
-  setNat,
   setRelease,
   setRouter,
   setZoneOptions,
+} from "#test/harness/analysis/fixture-mutations";
+import {
+  addAddressSet,
+  addGatewayPort,
+  addNeighborRouter,
+  pinRouter,
   testMessages,
   testRequestSets,
   testTraces,
@@ -22,20 +24,20 @@ import {
 const [VM1, VM2, NET1, NET2] = ["10.0.1.10", "10.0.2.10", "10.0.1.0/24", "10.0.2.0/24"];
 const [A, B] = ["169.254.100.50", "169.254.100.51"];
 const STATELESS = { options: { stateless: "true" } };
-const floatingIp = (more = {}) => setNat(2, nat("dnat_and_snat", A, VM2, more));
-const snat = (more = {}) => setNat(1, nat("snat", A, NET1, more));
+const floatingIp = (more = {}) => addNat(2, nat("dnat_and_snat", A, VM2, more));
+const snat = (more = {}) => addNat(1, nat("snat", A, NET1, more));
 const near = (n: 1 | 2) => addAddressSet(n, "set", NET1, NET2);
 const far = (n: 1 | 2) => addAddressSet(n, "set", "192.0.2.0/24");
 const old = (n: 1 | 2) => setRelease(n, "23.03.1");
 const forceDnat = setRouter(2, { options: { dnat_force_snat_ip: "10.0.2.1" } });
 const exemption = [
   far(1),
-  setNat(1, nat("dnat_and_snat", A, "10.0.1.77", { ...STATELESS, exempted_ext_ips: "set" })),
+  addNat(1, nat("dnat_and_snat", A, "10.0.1.77", { ...STATELESS, exempted_ext_ips: "set" })),
 ];
 const returned = (release: string) => [
   addRoutes(1, route("10.9.0.1", "169.254.100.2")),
   addRoutes(2, route("10.9.0.1", "169.254.100.1")),
-  setNat(2, nat("snat", A, NET1)),
+  addNat(2, nat("snat", A, NET1)),
   setRelease(2, release),
 ];
 const onTransitPort = { gateway_port: "lr1-ts1" };
@@ -51,28 +53,28 @@ testTraces([
     `src=${A} ok`,
     `dst=${VM1} ok`,
   ],
-  ["SNAT of another network", [setNat(1, nat("snat", A, "10.0.9.0/24"))], "vm1 vm2", "ok", "ok"],
-  ["SNAT to an invalid address", [setNat(1, nat("snat", "x", NET1))], "vm1 vm2", "ok"],
-  ["SNAT to another family", [setNat(1, nat("snat", "fd00::1", NET1))], "vm1 vm2", "ok"],
+  ["SNAT of another network", [addNat(1, nat("snat", A, "10.0.9.0/24"))], "vm1 vm2", "ok", "ok"],
+  ["SNAT to an invalid address", [addNat(1, nat("snat", "x", NET1))], "vm1 vm2", "ok"],
+  ["SNAT to another family", [addNat(1, nat("snat", "fd00::1", NET1))], "vm1 vm2", "ok"],
   ["SNAT with the stateless option", [snat(STATELESS)], `vm2 ${A}`, "not-translated"],
   ["SNAT at the transit port", [addGatewayPort(1), snat(onTransitPort)], "vm1 vm2", `src=${A} ok`],
   ["SNAT at another gateway port", [addGatewayPort(1), snat({ gateway_port: "lr1-ls1" })], "vm1 vm2", "ok"],
   [
     "SNAT for a network and a host",
-    [setNat(1, nat("snat", A, NET1), nat("snat", B, VM1))],
+    [addNat(1, nat("snat", A, NET1), nat("snat", B, VM1))],
     "vm1 vm2",
     `src=${B} ok`,
   ],
   [
     "SNAT for a host, and for a network with a match",
-    [setNat(1, nat("snat", A, NET1, { match: "ip4" }), nat("snat", B, VM1))],
+    [addNat(1, nat("snat", A, NET1, { match: "ip4" }), nat("snat", B, VM1))],
     "vm1 vm2",
     `src=${A} ok`,
   ],
   [
     "two matches, the second with a higher priority",
     [
-      setNat(
+      addNat(
         1,
         nat("snat", A, NET1, { match: "ip4", priority: 1 }),
         nat("snat", B, NET1, { match: "ip4", priority: 2 }),
@@ -125,13 +127,13 @@ testTraces([
   ["an SNAT address without a connection", [snat()], `vm2 ${A}`, "not-translated"],
   [
     "a ping to a router address that SNAT uses",
-    [setNat(1, nat("snat", "169.254.100.1", NET1))],
+    [addNat(1, nat("snat", "169.254.100.1", NET1))],
     "vm2 169.254.100.1",
     "ok",
   ],
   [
     "TCP to a router address that SNAT uses",
-    [setNat(1, nat("snat", "169.254.100.1", NET1))],
+    [addNat(1, nat("snat", "169.254.100.1", NET1))],
     "vm2 169.254.100.1 tcp 80",
     "no-service",
   ],
@@ -214,7 +216,7 @@ testTraces([
   ],
   [
     "a floating IP of the sender's own router",
-    [setNat(1, nat("dnat_and_snat", A, VM1))],
+    [addNat(1, nat("dnat_and_snat", A, VM1))],
     `vm1 ${A}`,
     `src=${A} dst=${VM1} ok`,
   ],
@@ -232,23 +234,23 @@ testTraces([
   ],
   [
     "SNAT to the address of another router",
-    [setNat(1, nat("snat", "10.0.2.1", NET1))],
+    [addNat(1, nat("snat", "10.0.2.1", NET1))],
     "vm1 169.254.100.2",
     "src=10.0.2.1 duplicate-address",
   ],
   [
     "SNAT to the address of another VM",
-    [setNat(1, nat("snat", VM2, NET1))],
+    [addNat(1, nat("snat", VM2, NET1))],
     "vm1 169.254.100.2",
     `src=${VM2} ok`,
     "reply-mismatch",
   ],
-  ["DNAT", [setNat(2, nat("dnat", A, VM2))], `vm1 ${A}`, `dst=${VM2} ok`, `src=${A} ok`],
-  ["a request from the logical address of DNAT", [setNat(2, nat("dnat", A, VM2))], "vm2 vm1", "ok", "ok"],
-  ["DNAT to the router", [setNat(2, nat("dnat", A, "10.0.2.1"))], `vm1 ${A}`, "dst=10.0.2.1 no-service"],
+  ["DNAT", [addNat(2, nat("dnat", A, VM2))], `vm1 ${A}`, `dst=${VM2} ok`, `src=${A} ok`],
+  ["a request from the logical address of DNAT", [addNat(2, nat("dnat", A, VM2))], "vm2 vm1", "ok", "ok"],
+  ["DNAT to the router", [addNat(2, nat("dnat", A, "10.0.2.1"))], `vm1 ${A}`, "dst=10.0.2.1 no-service"],
   [
     "a ping to a router address with DNAT",
-    [setNat(2, nat("dnat", "169.254.100.2", VM2))],
+    [addNat(2, nat("dnat", "169.254.100.2", VM2))],
     "vm1 169.254.100.2",
     "ok",
   ],
@@ -275,7 +277,7 @@ testTraces([
   ],
   [
     "a stateless rule without an exemption on 24.03",
-    [setNat(1, nat("dnat_and_snat", A, "10.0.1.77", STATELESS)), setRelease(1, "24.03.2")],
+    [addNat(1, nat("dnat_and_snat", A, "10.0.1.77", STATELESS)), setRelease(1, "24.03.2")],
     "vm1 vm2",
     "ok",
   ],
@@ -289,12 +291,12 @@ testTraces([
 
 testMessages([
   [
-    [setNat(1, nat("snat", VM2, NET1))],
+    [addNat(1, nat("snat", VM2, NET1))],
     "vm1 169.254.100.2",
     `NAT rule snat ${NET1} ${VM2} translates the request but not the reply, so the reply goes to ${VM2} instead of ${VM1}`,
   ],
   [
-    [setNat(2, nat("dnat", A, VM2), nat("dnat_and_snat", B, VM2, STATELESS))],
+    [addNat(2, nat("dnat", A, VM2), nat("dnat_and_snat", B, VM2, STATELESS))],
     `vm1 ${A}`,
     `stateless NAT rule dnat_and_snat ${VM2} ${B} may translate the reply, because a stateful rule has the same logical address`,
   ],
@@ -316,11 +318,11 @@ testMessages([
 ]);
 
 const twoRules = (second: string, more = {}) =>
-  setNat(1, nat("snat", A, NET1, { match: "ip4" }), nat("snat", second, VM1, { match: "ip", ...more }));
+  addNat(1, nat("snat", A, NET1, { match: "ip4" }), nat("snat", second, VM1, { match: "ip", ...more }));
 
 testRequestSets([
   ["SNAT", [snat()], "vm1 vm2", `src=${A} ok | not-translated?`],
-  ["stateless SNAT", [setNat(1, nat("dnat_and_snat", A, VM1, STATELESS))], "vm1 vm2", `src=${A} ok`],
+  ["stateless SNAT", [addNat(1, nat("dnat_and_snat", A, VM1, STATELESS))], "vm1 vm2", `src=${A} ok`],
   ["a floating IP", [floatingIp()], `vm1 ${A}`, `dst=${VM2} ok | not-translated?+not-translated`],
   ["a stateless floating IP", [floatingIp(STATELESS)], `vm1 ${A}`, `dst=${VM2} ok`],
   ["a gateway router without rules", [pinRouter(1)], "vm1 vm2", "ok"],
@@ -362,5 +364,5 @@ testTraces([
   ["a neighbor's add_route for another address", neighborNat(A, ADD_ROUTE), "lr1-ls1 vm2", "ok"],
   ["a neighbor's VIP with add_route", neighborVip(VM2, ADD_ROUTE), "lr1-ls1 vm2", "unsupported?"],
   ["a neighbor's add_route for another VIP", neighborVip(A, ADD_ROUTE), "lr1-ls1 vm2", "ok"],
-  ["the router's own add_route", [setNat(1, nat("dnat", A, VM1, ADD_ROUTE))], `vm1 ${A}`, `dst=${VM1} ok`],
+  ["the router's own add_route", [addNat(1, nat("dnat", A, VM1, ADD_ROUTE))], `vm1 ${A}`, `dst=${VM1} ok`],
 ]);

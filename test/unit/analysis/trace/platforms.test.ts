@@ -2,8 +2,9 @@
 import { expect, test } from "vitest";
 import { findTraceEndpoints } from "#analysis/trace/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
+import type { DeploymentFixture, Row } from "#test/harness/analysis/deployment-fixture";
+import { addPolicies } from "#test/harness/analysis/fixture-mutations";
 import { buildUnreachable } from "#test/unit/deployment/state/dump-fixtures";
-import type { DeploymentFixture } from "../doctor/deployment-fixture.ts";
 import { createDeploymentWithVms, runTrace, summarizeVerdict } from "./fixtures.ts";
 
 /** Gives lr1 a default route via a node on ls1. Unless `isLearned` is set, az1 filters out az2's route. */
@@ -26,10 +27,8 @@ function createDeploymentWithUplink(isLearned = false): DeploymentFixture {
     .set("az1.nb", "NB_Global", "az1", { options: { "ic-route-denylist": "10.0.2.0/24" } });
 }
 
-const addPolicy = (fixture: DeploymentFixture, row: Record<string, unknown>) =>
-  fixture
-    .add("az1.nb", "Logical_Router_Policy", { _uuid: "p", priority: 1, ...row })
-    .set("az1.nb", "Logical_Router", "lr1", { policies: ["p"] });
+const addPolicy = (fixture: DeploymentFixture, row: Row) =>
+  addPolicies(1, { _uuid: "p", priority: 1, ...row })(fixture);
 
 const REROUTE = { match: "ip4.src == 10.0.1.10", action: "reroute", nexthops: ["10.0.1.254"] };
 

@@ -1,23 +1,26 @@
 /** Routes, policies and packet marks in the router pipeline. */
 import { expect, test } from "vitest";
 import {
+  addNat,
   addNb,
-  addNeighborRouter,
+  addPolicies,
+  addQos,
   addRoutes,
   addSwitchPorts,
+  nat,
+  route,
+  setNb,
+  setRelease,
+  setRouter,
+  setRouterPort,
+} from "#test/harness/analysis/fixture-mutations";
+import {
+  addNeighborRouter,
   configureChassis,
   describePaths,
   LOCALNET_PORT,
   moveVm,
-  nat,
   onlyRoutes,
-  route,
-  setNat,
-  setNb,
-  setPolicies,
-  setQos,
-  setRelease,
-  setRouter,
   testMessages,
   testRequestSets,
   testTraces,
@@ -29,9 +32,7 @@ const [NET2, LR1, LR2, UNUSED] = ["10.0.2.0/24", "169.254.100.1", "169.254.100.2
 const TO_VM2 = "ip4.dst == 10.0.2.10";
 const policy = (match: string, action: string, more = {}) => ({ match, action, ...more });
 const reroute = (match: string, ...nexthops: string[]) => policy(match, "reroute", { nexthops });
-const setPort = (name: string, columns: Record<string, unknown>) =>
-  setNb(1, "Logical_Router_Port", name, columns);
-const BLUE = setPort("lr1-ls1", { options: { route_table: "blue" } });
+const BLUE = setRouterPort(1, "lr1-ls1", { options: { route_table: "blue" } });
 const BY_SOURCE = { policy: "src-ip" };
 const BFD_DOWN = addNb(1, "BFD", { _uuid: "bfd", status: "down", dst_ip: LR2, logical_port: "lr1-ts1" });
 const KUBE_OVN = setRouter(1, { external_ids: { vendor: "kube-ovn" } });
@@ -40,7 +41,7 @@ testTraces([
   ["TCP to a router", [], "vm1 lr2 tcp 80", "no-service"],
   [
     "TCP to a router port that redirects BGP",
-    [setPort("lr1-ls1", { options: { "routing-protocols": "BGP" } })],
+    [setRouterPort(1, "lr1-ls1", { options: { "routing-protocols": "BGP" } })],
     "vm1 lr1 tcp 179",
     "unsupported?+no-service?",
   ],
@@ -53,7 +54,7 @@ testTraces([
   ],
   [
     "a router port with a multicast MAC",
-    [setPort("lr1-ls1", { mac: "01:00:00:00:00:01" })],
+    [setRouterPort(1, "lr1-ls1", { mac: "01:00:00:00:00:01" })],
     "vm1 vm2",
     "multicast-mac",
     "multicast-mac",
@@ -66,14 +67,14 @@ testTraces([
   ],
   [
     "reside-on-redirect-chassis without a localnet port",
-    [setPort("lr1-ls1", { options: { "reside-on-redirect-chassis": "true" } })],
+    [setRouterPort(1, "lr1-ls1", { options: { "reside-on-redirect-chassis": "true" } })],
     "vm1 vm2",
     "ok",
   ],
   [
     "reside-on-redirect-chassis with a localnet port",
     [
-      setPort("lr1-ls1", { options: { "reside-on-redirect-chassis": "true" } }),
+      setRouterPort(1, "lr1-ls1", { options: { "reside-on-redirect-chassis": "true" } }),
       addSwitchPorts(1, "ls1", LOCALNET_PORT),
     ],
     "vm1 vm2",
@@ -198,24 +199,24 @@ testTraces([
     "vm1 10.0.2.77",
     "no-route?+leaves-ovn?",
   ],
-  ["a policy in a chain", [setPolicies(1, policy(TO_VM2, "drop", { chain: "c" }))], "vm1 vm2", "ok"],
-  ["a jump", [setPolicies(1, policy(TO_VM2, "jump"))], "vm1 vm2", "policy?", "ok"],
+  ["a policy in a chain", [addPolicies(1, policy(TO_VM2, "drop", { chain: "c" }))], "vm1 vm2", "ok"],
+  ["a jump", [addPolicies(1, policy(TO_VM2, "jump"))], "vm1 vm2", "policy?", "ok"],
   [
     "an allow policy with next hops",
-    [setPolicies(1, policy(TO_VM2, "allow", { nexthops: [UNUSED] }))],
+    [addPolicies(1, policy(TO_VM2, "allow", { nexthops: [UNUSED] }))],
     "vm1 vm2",
     "ok",
   ],
   [
     "a drop policy for the egress port",
-    [setPolicies(1, policy('outport == "lr1-ts1"', "drop"))],
+    [addPolicies(1, policy('outport == "lr1-ts1"', "drop"))],
     "vm1 vm2",
     "policy",
     "ok",
   ],
   [
     "a drop policy for the ingress port",
-    [setPolicies(1, policy('inport == "lr1-ts1"', "drop"))],
+    [addPolicies(1, policy('inport == "lr1-ts1"', "drop"))],
     "vm1 vm2",
     "ok",
     "policy",
@@ -224,14 +225,14 @@ testTraces([
     "a drop policy for the egress port, with ECMP",
     [
       onlyRoutes(route(NET2, LR2), route(NET2, UNUSED)),
-      setPolicies(1, policy('outport == "lr1-ls1"', "drop")),
+      addPolicies(1, policy('outport == "lr1-ls1"', "drop")),
     ],
     "vm1 vm2",
     "policy? | policy?+no-neighbor",
   ],
   [
     "a possible allow before a reroute",
-    [setPolicies(1, policy("pkt.mark == 1", "allow"), reroute(TO_VM2, LR2))],
+    [addPolicies(1, policy("pkt.mark == 1", "allow"), reroute(TO_VM2, LR2))],
     "vm1 vm2",
     "policy?",
   ],
@@ -240,7 +241,7 @@ testTraces([
     [
       BFD_DOWN,
       setNb(1, "BFD", "bfd", { status: "up" }),
-      setPolicies(1, { ...reroute(TO_VM2, LR2), bfd_sessions: ["bfd"] }),
+      addPolicies(1, { ...reroute(TO_VM2, LR2), bfd_sessions: ["bfd"] }),
     ],
     "vm1 vm2",
     "unsupported?",
@@ -297,13 +298,13 @@ testMessages([
     `router lr1 has no route to ${NET2} of zone az2 in route table blue, so route 0.0.0.0/0 sends the packet to 10.0.1.10`,
   ],
   [
-    [onlyRoutes(route("0.0.0.0/0", LR2)), setPolicies(1, reroute(TO_VM2, "10.0.1.10"))],
+    [onlyRoutes(route("0.0.0.0/0", LR2)), addPolicies(1, reroute(TO_VM2, "10.0.1.10"))],
     "vm1 vm2",
     `router lr1 has no route to ${NET2} of zone az2, so a reroute policy sends the packet to 10.0.1.10`,
   ],
-  [[setPolicies(1, policy(TO_VM2, "drop"))], "vm1 vm2", `dropped by a policy on router lr1: ${TO_VM2}`],
+  [[addPolicies(1, policy(TO_VM2, "drop"))], "vm1 vm2", `dropped by a policy on router lr1: ${TO_VM2}`],
   [
-    [setPolicies(1, policy(TO_VM2, "jump"))],
+    [addPolicies(1, policy(TO_VM2, "jump"))],
     "vm1 vm2",
     `may be sent to another chain by a policy on router lr1: ${TO_VM2}`,
   ],
@@ -311,7 +312,7 @@ testMessages([
 
 test.each([
   ["an unused next hop of a route", "Logical_Router_Static_Route", [onlyRoutes(route(NET2, UNUSED))]],
-  ["an unused next hop of a policy", "Logical_Router_Policy", [setPolicies(1, reroute(TO_VM2, UNUSED))]],
+  ["an unused next hop of a policy", "Logical_Router_Policy", [addPolicies(1, reroute(TO_VM2, UNUSED))]],
   [
     "an unused next hop of a learned route",
     "Logical_Switch",
@@ -335,7 +336,7 @@ test.each(["vm1", "vm2"])("a loop that %s enters names its most specific static 
 });
 
 test("a router step has the ingress port, and the MTU of the egress port if it is set", () => {
-  const [path] = trace([setPort("lr1-ts1", { options: { gateway_mtu: "1400" } })]).forward.paths;
+  const [path] = trace([setRouterPort(1, "lr1-ts1", { options: { gateway_mtu: "1400" } })]).forward.paths;
   expect(path?.steps.filter(({ kind }) => kind === "router")).toMatchObject([
     { from: "lr1-ls1", port: "lr1-ts1", nexthop: LR2, mtu: 1400 },
     { from: "lr2-ts1", port: "lr2-ls1", nexthop: "10.0.2.10", mtu: null },
@@ -343,29 +344,29 @@ test("a router step has the ingress port, and the MTU of the egress port if it i
 });
 
 testRequestSets([
-  ["a drop policy", [setPolicies(1, policy("ip4", "drop"))], "vm1 vm2", "policy"],
-  ["a drop policy for ICMP", [setPolicies(1, policy("icmp4", "drop"))], "vm1 vm2", "policy?"],
-  ["an allow policy for ICMP", [setPolicies(1, policy("icmp4", "allow"))], "vm1 vm2", "ok | ok"],
+  ["a drop policy", [addPolicies(1, policy("ip4", "drop"))], "vm1 vm2", "policy"],
+  ["a drop policy for ICMP", [addPolicies(1, policy("icmp4", "drop"))], "vm1 vm2", "policy?"],
+  ["an allow policy for ICMP", [addPolicies(1, policy("icmp4", "allow"))], "vm1 vm2", "ok | ok"],
   [
     "an allow policy for ICMP before a drop",
-    [setPolicies(1, policy("icmp4", "allow"), policy("ip4", "drop"))],
+    [addPolicies(1, policy("icmp4", "allow"), policy("ip4", "drop"))],
     "vm1 vm2",
     "policy?",
   ],
-  ["a reroute", [setPolicies(1, reroute("ip4", UNUSED))], "vm1 vm2", "no-neighbor"],
+  ["a reroute", [addPolicies(1, reroute("ip4", UNUSED))], "vm1 vm2", "no-neighbor"],
   [
     "a reroute for ICMP",
-    [setPolicies(1, reroute("icmp4", UNUSED))],
+    [addPolicies(1, reroute("icmp4", UNUSED))],
     "vm1 vm2",
     "policy? | policy?+no-neighbor",
   ],
   [
     "a reroute with one unusable next hop",
-    [setPolicies(1, reroute("ip4", UNUSED, "192.0.2.1"))],
+    [addPolicies(1, reroute("ip4", UNUSED, "192.0.2.1"))],
     "vm1 vm2",
     "policy? | policy?+no-neighbor",
   ],
-  ["a jump", [setPolicies(1, policy("ip4", "jump"))], "vm1 vm2", "unsupported?"],
+  ["a jump", [addPolicies(1, policy("ip4", "jump"))], "vm1 vm2", "unsupported?"],
   [
     "a route whose BFD session is down",
     [BFD_DOWN, onlyRoutes(route(NET2, LR2, { bfd: "bfd" }))],
@@ -377,10 +378,10 @@ testRequestSets([
 
 const USERSPACE = configureChassis(1, "gw1", { "datapath-type": "netdev" });
 const mark = (match: string, more = {}) =>
-  setPolicies(1, policy(match, "allow", { options: { pkt_mark: "1" }, ...more }));
+  addPolicies(1, policy(match, "allow", { options: { pkt_mark: "1" }, ...more }));
 const qos = (direction: string, match: string, value = 1) =>
-  setQos(1, "ls1", { direction, match, action: { mark: value } });
-const SNAT = setNat(1, nat("snat", LR1, "10.0.1.0/24"));
+  addQos(1, "ls1", { direction, match, action: { mark: value } });
+const SNAT = addNat(1, nat("snat", LR1, "10.0.1.0/24"));
 const TRANSLATED = `src=${LR1}`;
 
 testTraces([

@@ -4,92 +4,34 @@ import type { TracePacket } from "#analysis/routing/packet";
 import type { Lookup, PacketPath, TraceEndpoint, TraceResult } from "#analysis/trace/index";
 import { findTraceEndpoints, traceRequest, traceTraffic } from "#analysis/trace/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
+import type { Row } from "#test/harness/analysis/deployment-fixture";
+import type { FixtureMutation, Zone } from "#test/harness/analysis/fixture-mutations";
+import {
+  addNb,
+  addRoutes,
+  addSb,
+  addSwitchPorts,
+  combine,
+  dropNb,
+  forgetRoutes,
+  setNb,
+  setRouter,
+  setSb,
+  setSwitchPort,
+} from "#test/harness/analysis/fixture-mutations";
 import { buildUnreachable } from "#test/unit/deployment/state/dump-fixtures";
-import type { DeploymentFixture } from "../doctor/deployment-fixture.ts";
 import { createDeploymentWithVms } from "./fixtures.ts";
 
-type Row = Readonly<Record<string, unknown>>;
-type Zone = 1 | 2;
-export type Change = (fixture: DeploymentFixture) => unknown;
 /** Changes, and optionally the reason why az2 is not read. */
-export type Setup = readonly (Change | "az2 is a peer" | "az2 is unreadable")[];
+export type Setup = readonly (FixtureMutation | "az2 is a peer" | "az2 is unreadable")[];
 
-export function combine(...changes: readonly Change[]): Change {
-  return (fixture) => changes.map((change) => change(fixture));
-}
-
-export function setNb(n: Zone, table: string, name: string, columns: Row): Change {
-  return (fixture) => fixture.set(`az${n}.nb`, table, name, columns);
-}
-
-export function setSb(n: Zone, table: string, name: string, columns: Row): Change {
-  return (fixture) => fixture.set(`az${n}.sb`, table, name, columns);
-}
-
-export function addNb(n: Zone, table: string, ...rows: readonly Row[]): Change {
-  return (fixture) => fixture.add(`az${n}.nb`, table, ...rows);
-}
-
-export function addSb(n: Zone, table: string, ...rows: readonly Row[]): Change {
-  return (fixture) => fixture.add(`az${n}.sb`, table, ...rows);
-}
-
-export function dropNb(n: Zone, table: string, ...names: readonly string[]): Change {
-  return (fixture) => fixture.drop(`az${n}.nb`, table, ...names);
-}
-
-export function setIcSb(table: string, name: string, columns: Row): Change {
-  return (fixture) => fixture.set("ic.sb", table, name, columns);
-}
-
-export function addIc(database: "ic.nb" | "ic.sb", table: string, ...rows: readonly Row[]): Change {
-  return (fixture) => fixture.add(database, table, ...rows);
-}
-
-export const setRouter = (n: Zone, columns: Row) => setNb(n, "Logical_Router", `lr${n}`, columns);
-export const setVm = (n: Zone, columns: Row) => setNb(n, "Logical_Switch_Port", `vm${n}`, columns);
-export const setZoneOptions = (n: Zone, options: Row) => setNb(n, "NB_Global", `az${n}`, { options });
-export const setRelease = (n: Zone, version: string) =>
-  setZoneOptions(n, { northd_internal_version: version });
-
-/** Adds rows, and makes them the value of a column of a router (`lr...`) or switch. */
-function attach(
-  n: Zone,
-  owner: string,
-  column: string,
-  table: string,
-  rows: readonly Row[],
-  kept: string[] = [],
-) {
-  const named = rows.map((row, i) => ({ _uuid: `${owner}-${column}${i}`, ...row }));
-  const ownerTable = owner.startsWith("lr") ? "Logical_Router" : "Logical_Switch";
-  const columns = { [column]: [...kept, ...named.map(({ _uuid }) => _uuid)] };
-  return combine(addNb(n, table, ...named), setNb(n, ownerTable, owner, columns));
-}
-
-/** Gives the rows descending priorities. */
-const prioritize = (rows: readonly Row[]) => rows.map((row, i) => ({ priority: 100 - i, ...row }));
-
-export const setNat = (n: Zone, ...rows: Row[]) => attach(n, `lr${n}`, "nat", "NAT", rows);
-export const setPolicies = (n: Zone, ...rows: Row[]) =>
-  attach(n, `lr${n}`, "policies", "Logical_Router_Policy", prioritize(rows));
-export const setAcls = (n: Zone, ls: string, ...rows: Row[]) =>
-  attach(n, ls, "acls", "ACL", prioritize(rows));
-export const setQos = (n: Zone, ls: string, row: Row) => attach(n, ls, "qos_rules", "QoS", [row]);
-
-/** Adds static routes to the learned route. */
-export const addRoutes = (n: Zone, ...rows: Row[]) =>
-  attach(n, `lr${n}`, "static_routes", "Logical_Router_Static_Route", rows, [`10.0.${3 - n}.1/24`]);
+export const setVm = (n: Zone, columns: Row) => setSwitchPort(n, `vm${n}`, columns);
 
 /** Replaces the learned route of lr1 with static routes. */
-export const onlyRoutes = (...rows: Row[]) =>
-  combine(
-    dropNb(1, "Logical_Router_Static_Route"),
-    attach(1, "lr1", "static_routes", "Logical_Router_Static_Route", rows),
-  );
+export const onlyRoutes = (...rows: Row[]) => combine(forgetRoutes, addRoutes(1, ...rows));
 
 /** Adds the router lr3, which has the address 10.0.1.3 on ls1. */
-export function addNeighborRouter(columns: Row = {}): Change {
+export function addNeighborRouter(columns: Row = {}): FixtureMutation {
   return combine(
     addNb(1, "Logical_Router_Port", { name: "lr3-ls1", mac: "aa:aa:aa:aa:03:01", networks: ["10.0.1.3/24"] }),
     addNb(1, "Logical_Router", { name: "lr3", ports: ["lr3-ls1"], ...columns }),
@@ -102,33 +44,8 @@ export function addNeighborRouter(columns: Row = {}): Change {
   );
 }
 
-/** Adds the load balancers `lb0`, `lb1` and so on. */
-export function setLoadBalancers(n: Zone, owner: string, ...rows: Row[]): Change {
-  const named = rows.map((row, i) => ({ _uuid: `lb${i}`, name: `lb${i}`, ...row }));
-  return attach(n, owner, "load_balancer", "Load_Balancer", named);
-}
-
-export function route(ip_prefix: string, nexthop: string, more: Row = {}): Row {
-  return { ip_prefix, nexthop, ...more };
-}
-
-export function acl(direction: "from" | "to", match: string, action: string, more: Row = {}): Row {
-  return { direction: `${direction}-lport`, match, action, ...more };
-}
-
-export function nat(type: string, external_ip: string, logical_ip: string, more: Row = {}): Row {
-  return { type, external_ip, logical_ip, ...more };
-}
-
-export function addAddressSet(n: Zone, name: string, ...addresses: string[]): Change {
+export function addAddressSet(n: Zone, name: string, ...addresses: string[]): FixtureMutation {
   return combine(addNb(n, "Address_Set", { name, addresses }), addSb(n, "Address_Set", { name, addresses }));
-}
-
-/** Adds ports to the switch of the VM, or to `ts1`. */
-export function addSwitchPorts(n: Zone, ls: string, ...rows: (Row & { name: string })[]): Change {
-  const kept = ls === "ts1" ? ["ts1-az1", "ts1-az2"] : [`ls${n}-lr${n}`, `vm${n}`];
-  const ports = [...kept, ...rows.map(({ name }) => name)];
-  return combine(addNb(n, "Logical_Switch_Port", ...rows), setNb(n, "Logical_Switch", ls, { ports }));
 }
 
 export const LOCALNET_PORT = {
@@ -139,7 +56,7 @@ export const LOCALNET_PORT = {
 };
 
 /** Turns the zone's router into a gateway router. */
-export function pinRouter(n: Zone): Change {
+export function pinRouter(n: Zone): FixtureMutation {
   return combine(
     setRouter(n, { options: { chassis: `gw${n}` } }),
     setNb(n, "Logical_Router_Port", `lr${n}-ts1`, { gateway_chassis: [] }),
@@ -150,7 +67,7 @@ export function pinRouter(n: Zone): Change {
 }
 
 /** Adds the chassis `hv1` or `hv2`, which is not an interconnection gateway. */
-export function addHypervisor(n: Zone): Change {
+export function addHypervisor(n: Zone): FixtureMutation {
   const name = `hv${n}`;
   return combine(
     addSb(n, "Encap", { _uuid: name, type: "geneve", ip: `10.255.1.${n}`, chassis_name: name }),
@@ -166,7 +83,7 @@ export const configureChassis = (n: Zone, name: string, other_config: Row) =>
   setSb(n, "Chassis", name, { other_config });
 
 /** Makes the router port of the VM's switch a second distributed gateway port. */
-export function addGatewayPort(n: Zone, chassis = `gw${n}`): Change {
+export function addGatewayPort(n: Zone, chassis = `gw${n}`): FixtureMutation {
   const port = `lr${n}-ls1`;
   const binding = { type: "chassisredirect", datapath: `lr${n}`, tunnel_key: 7, chassis };
   return combine(

@@ -1,28 +1,31 @@
 /** Delivery on a switch: physical networks, gateway ports, linked switches and hosts without a port. */
+
 import {
   acl,
-  addGatewayPort,
+  addAcls,
+  addLoadBalancers,
+  addNat,
   addNb,
-  addNeighborRouter,
   addRoutes,
   addSb,
   addSwitchPorts,
   combine,
-  configureChassis,
   dropNb,
-  LOCALNET_PORT,
-  moveVm,
   nat,
   route,
-  setAcls,
-  setLoadBalancers,
-  setNat,
   setNb,
   setRelease,
   setRouter,
   setSb,
-  setVm,
   setZoneOptions,
+} from "#test/harness/analysis/fixture-mutations";
+import {
+  addGatewayPort,
+  addNeighborRouter,
+  configureChassis,
+  LOCALNET_PORT,
+  moveVm,
+  setVm,
   testTraces,
 } from "./scenarios.ts";
 
@@ -47,7 +50,7 @@ const VIRTUAL_PORT = {
 const ARP_PROXY = setNb(2, "Logical_Switch_Port", "ls2-lr2", { options: { arp_proxy: "10.0.2.77" } });
 const OTHER_MAC = setNb(1, "Logical_Switch_Port", "ls1-lr1", { addresses: ["aa:aa:aa:aa:01:99 10.0.1.1"] });
 const NO_MULTICAST = setNb(1, "Logical_Switch_Port", "ts1-az2", { options: { receive_multicast: "false" } });
-const FLOATING_IP = setNat(2, nat("dnat_and_snat", "169.254.100.50", "10.0.2.10"));
+const FLOATING_IP = addNat(2, nat("dnat_and_snat", "169.254.100.50", "10.0.2.10"));
 
 /** Moves vm2 to the switch `leaf`, which is linked to ls2. */
 const LEAF = combine(
@@ -60,7 +63,7 @@ const LEAF = combine(
   setNb(2, "Logical_Switch", "ls2", { ports: ["ls2-lr2", "down"] }),
   addNb(2, "Logical_Switch", { name: "leaf", ports: ["up", "vm2"] }),
 );
-const onLeaf = (action: string) => setAcls(2, "leaf", acl("to", "ip4", action));
+const onLeaf = (action: string) => addAcls(2, "leaf", acl("to", "ip4", action));
 
 testTraces([
   ["a host on a physical network", [physical(2), map(2, "gw2", "phys")], "vm1 10.0.2.77", "leaves-ovn?"],
@@ -185,7 +188,7 @@ testTraces([
   ["a linked switch", [LEAF], "vm1 vm2", "ok", "ok"],
   [
     "a drop ACL on a linked switch",
-    [LEAF, setAcls(2, "leaf", acl("to", 'outport == "vm2" && ip4', "drop"))],
+    [LEAF, addAcls(2, "leaf", acl("to", 'outport == "vm2" && ip4', "drop"))],
     "vm1 vm2",
     "acl",
     "ok",
@@ -206,7 +209,7 @@ testTraces([
   ],
   [
     "only a load balancer on a linked switch of 25.03",
-    [LEAF, setLoadBalancers(2, "leaf", {}), setRelease(2, "25.03.0")],
+    [LEAF, addLoadBalancers(2, "leaf", {}), setRelease(2, "25.03.0")],
     "vm1 vm2",
     "ok",
     "ok",
@@ -267,8 +270,8 @@ testTraces([
 
 /** Applies SNAT, DNAT and stateful ACLs on gw1. */
 const hairpin = (datapath: string, release: string, action = "allow-related") => [
-  setNat(1, nat("dnat_and_snat", "169.254.100.50", "10.0.1.10")),
-  setAcls(1, "ls1", acl("to", "ip4", action)),
+  addNat(1, nat("dnat_and_snat", "169.254.100.50", "10.0.1.10")),
+  addAcls(1, "ls1", acl("to", "ip4", action)),
   configureChassis(1, "gw1", { "datapath-type": datapath }),
   setRelease(1, release),
 ];

@@ -1,11 +1,14 @@
 /** Trace verdicts for a two-zone fixture. test/e2e/icctl/trace.test.ts checks verdicts against real packets. */
+
 import { expect, test } from "vitest";
 import { formatTrace } from "#commands/icctl/subcommands/trace/format";
 import { PLAIN_PALETTE } from "#commands/shared/colors";
+import type { DeploymentFixture, Row } from "#test/harness/analysis/deployment-fixture";
+import { addAcls, addNat, addPolicies, route } from "#test/harness/analysis/fixture-mutations";
 import { buildUnreachable } from "#test/unit/deployment/state/dump-fixtures";
-import type { DeploymentFixture } from "../doctor/deployment-fixture.ts";
 import { setRoutes } from "../reachability/fixtures.ts";
 import { createDeploymentWithVms, runTrace, secureVmPorts, summarizeVerdict } from "./fixtures.ts";
+import { onlyRoutes } from "./scenarios.ts";
 
 type Case = readonly [
   name: string,
@@ -14,29 +17,6 @@ type Case = readonly [
   back: string,
   target?: string,
 ];
-
-const route = (network: string, nexthop: string, more = {}) => ({
-  _uuid: `${network} ${nexthop}`,
-  ip_prefix: network,
-  nexthop,
-  ...more,
-});
-
-/** Replaces lr1's learned route with the given routes. */
-function addRoutes(
-  fixture: DeploymentFixture,
-  ...rows: readonly ReturnType<typeof route>[]
-): DeploymentFixture {
-  return fixture
-    .drop("az1.nb", "Logical_Router_Static_Route")
-    .add("az1.nb", "Logical_Router_Static_Route", ...rows)
-    .set("az1.nb", "Logical_Router", "lr1", { static_routes: rows.map(({ _uuid }) => _uuid) });
-}
-
-const addAcls = (fixture: DeploymentFixture, ...rows: readonly Record<string, unknown>[]) =>
-  fixture
-    .add("az2.nb", "ACL", ...rows.map((row, i) => ({ _uuid: `acl${i}`, priority: 100 - i, ...row })))
-    .set("az2.nb", "Logical_Switch", "ls2", { acls: rows.map((_, i) => `acl${i}`) });
 
 /** Adds a load balancer to ls2 and enables default_acl_drop in its zone. */
 const addLoadBalancer = (fixture: DeploymentFixture, northd: string) =>
@@ -47,16 +27,11 @@ const addLoadBalancer = (fixture: DeploymentFixture, northd: string) =>
       options: { default_acl_drop: "true", northd_internal_version: northd },
     });
 
-const addPolicy = (fixture: DeploymentFixture, row: Record<string, unknown>) =>
-  fixture
-    .add("az1.nb", "Logical_Router_Policy", { _uuid: "p", priority: 1, ...row })
-    .set("az1.nb", "Logical_Router", "lr1", { policies: ["p"] });
+const addPolicy = (fixture: DeploymentFixture, row: Row) =>
+  addPolicies(1, { _uuid: "p", priority: 1, ...row })(fixture);
 
 const addReroute = (fixture: DeploymentFixture, port: string, nexthops: readonly string[]) =>
   addPolicy(fixture, { match: "ip4.dst == 10.0.2.0/24", action: "reroute", nexthops, output_port: port });
-
-const addNat = (fixture: DeploymentFixture, row: Record<string, unknown>) =>
-  fixture.add("az1.nb", "NAT", { _uuid: "n", ...row }).set("az1.nb", "Logical_Router", "lr1", { nat: ["n"] });
 
 const REACHABLE = "reachable -";
 const UNUSED_NEXTHOP = "169.254.100.77";
@@ -65,41 +40,37 @@ const VALID_NEXTHOP = "169.254.100.2";
 const CASES: readonly Case[] = [
   ["a healthy deployment is reachable in both directions", () => {}, REACHABLE, REACHABLE],
   ["a router is reachable as the destination", () => {}, REACHABLE, REACHABLE, "lr2"],
-  ["a missing route blocks the request", (fixture) => addRoutes(fixture), "unreachable no-route", REACHABLE],
+  ["a missing route blocks the request", onlyRoutes(), "unreachable no-route", REACHABLE],
   [
     "a discard route blocks the request",
-    (fixture) => addRoutes(fixture, route("10.0.2.0/24", "discard")),
+    onlyRoutes(route("10.0.2.0/24", "discard")),
     "unreachable discard-route",
     REACHABLE,
   ],
   [
     "an unused next hop blocks the request",
-    (fixture) => addRoutes(fixture, route("10.0.2.0/24", UNUSED_NEXTHOP)),
+    onlyRoutes(route("10.0.2.0/24", UNUSED_NEXTHOP)),
     "unreachable no-neighbor",
     REACHABLE,
   ],
   [
     "ECMP with one unused next hop is ambiguous",
-    (fixture) =>
-      addRoutes(fixture, route("10.0.2.0/24", VALID_NEXTHOP), route("10.0.2.0/24", UNUSED_NEXTHOP)),
+    onlyRoutes(route("10.0.2.0/24", VALID_NEXTHOP), route("10.0.2.0/24", UNUSED_NEXTHOP)),
     "ambiguous - no-neighbor",
     REACHABLE,
   ],
   [
     "the longest prefix wins",
-    (fixture) =>
-      addRoutes(fixture, route("10.0.0.0/16", UNUSED_NEXTHOP), route("10.0.2.0/24", VALID_NEXTHOP)),
+    onlyRoutes(route("10.0.0.0/16", UNUSED_NEXTHOP), route("10.0.2.0/24", VALID_NEXTHOP)),
     REACHABLE,
     REACHABLE,
   ],
   [
     "a dst-ip route wins over a src-ip route of the same length",
-    (fixture) =>
-      addRoutes(
-        fixture,
-        route("10.0.1.0/24", UNUSED_NEXTHOP, { policy: "src-ip" }),
-        route("10.0.2.0/24", VALID_NEXTHOP),
-      ),
+    onlyRoutes(
+      route("10.0.1.0/24", UNUSED_NEXTHOP, { policy: "src-ip" }),
+      route("10.0.2.0/24", VALID_NEXTHOP),
+    ),
     REACHABLE,
     REACHABLE,
   ],
@@ -198,12 +169,11 @@ const CASES: readonly Case[] = [
   ],
   [
     "a drop ACL with a missing address set drops nothing",
-    (fixture) =>
-      addAcls(fixture, {
-        direction: "to-lport",
-        match: 'outport == "vm2" && ip4.src == $gone',
-        action: "drop",
-      }),
+    addAcls(2, "ls2", {
+      direction: "to-lport",
+      match: 'outport == "vm2" && ip4.src == $gone',
+      action: "drop",
+    }),
     REACHABLE,
     REACHABLE,
   ],
@@ -211,10 +181,11 @@ const CASES: readonly Case[] = [
     "an allow ACL that names a port group without a port on the switch allows nothing",
     (fixture) =>
       addAcls(
-        fixture.add("az2.nb", "Port_Group", { name: "empty" }),
+        2,
+        "ls2",
         { direction: "to-lport", match: "inport == @empty || ip4", action: "allow" },
         { direction: "to-lport", match: "ip", action: "drop" },
-      ),
+      )(fixture.add("az2.nb", "Port_Group", { name: "empty" })),
     "unreachable acl",
     "unreachable acl",
   ],
@@ -226,53 +197,52 @@ const CASES: readonly Case[] = [
   ],
   [
     "an allow ACL overrides a drop ACL of lower priority",
-    (fixture) =>
-      addAcls(
-        fixture,
-        { direction: "to-lport", match: "ip4.src == 10.0.0.0/16", action: "allow-related" },
-        { direction: "to-lport", match: "ip", action: "drop" },
-      ),
+    addAcls(
+      2,
+      "ls2",
+      { direction: "to-lport", match: "ip4.src == 10.0.0.0/16", action: "allow-related" },
+      { direction: "to-lport", match: "ip", action: "drop" },
+    ),
     REACHABLE,
     REACHABLE,
   ],
   [
     "a drop ACL blocks the reply without connection tracking",
-    (fixture) =>
-      addAcls(fixture, { direction: "from-lport", match: 'inport == "vm2" && ip4', action: "drop" }),
+    addAcls(2, "ls2", { direction: "from-lport", match: 'inport == "vm2" && ip4', action: "drop" }),
     REACHABLE,
     "unreachable acl",
   ],
   [
     "a drop ACL blocks the reply to an allow-stateless request",
-    (fixture) =>
-      addAcls(
-        fixture,
-        { direction: "to-lport", match: "ip4", action: "allow-stateless" },
-        { direction: "from-lport", match: "tcp", action: "allow-related" },
-        { direction: "from-lport", match: 'inport == "vm2" && ip4', action: "drop" },
-      ),
+    addAcls(
+      2,
+      "ls2",
+      { direction: "to-lport", match: "ip4", action: "allow-stateless" },
+      { direction: "from-lport", match: "tcp", action: "allow-related" },
+      { direction: "from-lport", match: 'inport == "vm2" && ip4', action: "drop" },
+    ),
     REACHABLE,
     "unreachable stateless-acl",
   ],
   [
     "a drop ACL overrides an allow-stateless ACL of lower priority",
-    (fixture) =>
-      addAcls(
-        fixture,
-        { direction: "to-lport", match: 'outport == "vm2" && ip4', action: "drop" },
-        { direction: "to-lport", match: "ip4", action: "allow-stateless" },
-      ),
+    addAcls(
+      2,
+      "ls2",
+      { direction: "to-lport", match: 'outport == "vm2" && ip4', action: "drop" },
+      { direction: "to-lport", match: "ip4", action: "allow-stateless" },
+    ),
     "unreachable acl",
     REACHABLE,
   ],
   [
     "conflicting ACLs of equal priority make the request unknown",
-    (fixture) =>
-      addAcls(
-        fixture,
-        { direction: "to-lport", match: "ip4", action: "allow", priority: 7 },
-        { direction: "to-lport", match: 'outport == "vm2" && icmp', action: "drop", priority: 7 },
-      ),
+    addAcls(
+      2,
+      "ls2",
+      { direction: "to-lport", match: "ip4", action: "allow", priority: 7 },
+      { direction: "to-lport", match: 'outport == "vm2" && icmp', action: "drop", priority: 7 },
+    ),
     "unknown acl?",
     REACHABLE,
   ],
@@ -290,14 +260,14 @@ const CASES: readonly Case[] = [
   ],
   [
     "an ACL that drops ARP blocks the reply",
-    (fixture) => addAcls(fixture, { direction: "from-lport", match: "arp", action: "drop" }),
+    addAcls(2, "ls2", { direction: "from-lport", match: "arp", action: "drop" }),
     REACHABLE,
     "unreachable arp-dropped",
   ],
   [
     "default_acl_drop blocks packets that no ACL allows",
     (fixture) =>
-      addAcls(fixture, { direction: "from-lport", match: "1", action: "allow-related" }).set(
+      addAcls(2, "ls2", { direction: "from-lport", match: "1", action: "allow-related" })(fixture).set(
         "az2.nb",
         "NB_Global",
         "az2",
@@ -339,20 +309,20 @@ const CASES: readonly Case[] = [
   ],
   [
     "the reply returns through SNAT",
-    (fixture) => addNat(fixture, { type: "snat", external_ip: "169.254.100.1", logical_ip: "10.0.1.0/24" }),
+    addNat(1, { type: "snat", external_ip: "169.254.100.1", logical_ip: "10.0.1.0/24" }),
     REACHABLE,
     REACHABLE,
   ],
   [
     "SNAT to an unrouted address blocks the reply",
-    (fixture) => addNat(fixture, { type: "snat", external_ip: "172.16.0.1", logical_ip: "10.0.1.0/24" }),
+    addNat(1, { type: "snat", external_ip: "172.16.0.1", logical_ip: "10.0.1.0/24" }),
     REACHABLE,
     "unreachable no-route",
   ],
   [
     "a missing route to the client is uncertain if an undelivered request has undergone SNAT",
     (fixture) =>
-      addNat(fixture, { type: "snat", external_ip: "169.254.100.1", logical_ip: "10.0.1.0/24" })
+      addNat(1, { type: "snat", external_ip: "169.254.100.1", logical_ip: "10.0.1.0/24" })(fixture)
         .drop("az2.nb", "Logical_Router_Static_Route", "10.0.1.1/24")
         .set("az2.nb", "Logical_Router", "lr2", { static_routes: [] })
         .set("az1.nb", "Logical_Router_Static_Route", "10.0.2.1/24", { nexthop: UNUSED_NEXTHOP }),
@@ -377,7 +347,7 @@ for (const [name, change, forward, back, target] of CASES)
   });
 
 test("explains a missing route with the rule that rejected it", () => {
-  const fixture = addRoutes(createDeploymentWithVms()).set("az1.nb", "NB_Global", "az1", {
+  const fixture = onlyRoutes()(createDeploymentWithVms()).set("az1.nb", "NB_Global", "az1", {
     options: { "ic-route-denylist": "10.0.2.0/24" },
   });
   const [way] = runTrace(fixture.dumps).forward.paths;
@@ -390,7 +360,7 @@ test("explains a missing route with the rule that rejected it", () => {
 });
 
 test("suggests a new next hop for a static route with an unused one", () => {
-  const fixture = addRoutes(createDeploymentWithVms(), route("10.0.2.0/24", UNUSED_NEXTHOP));
+  const fixture = onlyRoutes(route("10.0.2.0/24", UNUSED_NEXTHOP))(createDeploymentWithVms());
   const [way] = runTrace(fixture.dumps).forward.paths;
   expect(way?.obstacles[0]?.fix).toMatchObject({
     zone: "az1",
@@ -520,7 +490,7 @@ test("bypasses the load balancer for allow-stateless traffic", () => {
 });
 
 test("reports a route whose BFD session is down, without a route explanation", () => {
-  const fixture = addRoutes(createDeploymentWithVms(), route("10.0.2.0/24", VALID_NEXTHOP, { bfd: "b" }));
+  const fixture = onlyRoutes(route("10.0.2.0/24", VALID_NEXTHOP, { bfd: "b" }))(createDeploymentWithVms());
   fixture.add("az1.nb", "BFD", {
     _uuid: "b",
     status: "down",
@@ -535,7 +505,7 @@ test("reports a route whose BFD session is down, without a route explanation", (
 });
 
 test("reports the ingress port's route table if the route is in another one", () => {
-  const fixture = addRoutes(createDeploymentWithVms(), route("10.0.2.0/24", VALID_NEXTHOP));
+  const fixture = onlyRoutes(route("10.0.2.0/24", VALID_NEXTHOP))(createDeploymentWithVms());
   fixture.set("az1.nb", "Logical_Router_Port", "lr1-ls1", { options: { route_table: "blue" } });
   const obstacle = runTrace(fixture.dumps).forward.paths[0]?.obstacles[0];
   expect(obstacle?.text).toBe(
@@ -546,12 +516,12 @@ test("reports the ingress port's route table if the route is in another one", ()
 
 test("reports a loop when two zones route a prefix to each other", () => {
   const fixture = createDeploymentWithVms();
-  addRoutes(fixture, route("10.9.0.0/24", "169.254.100.2"));
-  const back = route("10.9.0.0/24", "169.254.100.1");
+  onlyRoutes(route("10.9.0.0/24", "169.254.100.2"))(fixture);
+  const back = route("10.9.0.0/24", "169.254.100.1", { _uuid: "back" });
   fixture
     .drop("az2.nb", "Logical_Router_Static_Route")
     .add("az2.nb", "Logical_Router_Static_Route", back)
-    .set("az2.nb", "Logical_Router", "lr2", { static_routes: [back._uuid] });
+    .set("az2.nb", "Logical_Router", "lr2", { static_routes: ["back"] });
   expect(summarizeVerdict(runTrace(fixture.dumps, "vm1", "10.9.0.1").forward)).toBe("unreachable loop");
 });
 
@@ -579,11 +549,11 @@ test.each([
   ],
   ["26.03.1", "reachable", undefined],
 ])("with ovn-northd %s, a TCP connection to a VM behind SNAT is %s", (northd, verdict, text) => {
-  const fixture = addNat(createDeploymentWithVms(), {
+  const fixture = addNat(1, {
     type: "snat",
     external_ip: "10.0.1.200",
     logical_ip: "10.0.1.0/24",
-  });
+  })(createDeploymentWithVms());
   fixture.set("az1.nb", "NB_Global", "az1", { options: { northd_internal_version: northd } });
   const found = runTrace(fixture.dumps, "vm2", "vm1", { protocol: "tcp", port: 80 });
   expect([found.verdict, found.return.paths[0]?.obstacles[0]?.text]).toEqual([verdict, text]);
@@ -595,7 +565,7 @@ test.each([
   ["ip4.dst == 192.0.2.0/24", "reachable"],
 ])("a TCP connection to a VM behind SNAT with the match %s is %s", (match, verdict) => {
   const snat = { type: "snat", external_ip: "10.0.1.200", logical_ip: "10.0.1.0/24", match };
-  const fixture = addNat(createDeploymentWithVms(), snat);
+  const fixture = addNat(1, snat)(createDeploymentWithVms());
   fixture.set("az1.nb", "NB_Global", "az1", { options: { northd_internal_version: "26.03.1" } });
   expect(runTrace(fixture.dumps, "vm2", "vm1", { protocol: "tcp", port: 80 }).verdict).toBe(verdict);
 });
@@ -604,7 +574,7 @@ test("a translated reply to a client behind SNAT names the server's NAT rule, an
   const snat = { type: "snat", external_ip: "10.0.1.200", logical_ip: "10.0.1.0/24" };
   const clientSnat = { type: "snat", external_ip: "10.8.0.1", logical_ip: "10.0.2.0/24" };
   const toClient = { ip_prefix: "10.8.0.1", nexthop: "169.254.100.2" };
-  const fixture = setRoutes(addNat(createDeploymentWithVms(), snat), "keep", toClient)
+  const fixture = setRoutes(addNat(1, snat)(createDeploymentWithVms()), "keep", toClient)
     .set("az1.nb", "NB_Global", "az1", { options: { northd_internal_version: "23.03.1" } })
     .add("az2.nb", "NAT", { _uuid: "client", ...clientSnat })
     .add("az2.nb", "Logical_Router_Static_Route", { _uuid: "back", ...toClient, nexthop: "169.254.100.1" })
@@ -620,11 +590,11 @@ test.each([
   ["25.03.0", "dnat_and_snat", "unknown"],
   ["26.03.1", "dnat_and_snat", "reachable"],
 ])("with ovn-northd %s, TCP to the logical address of a %s rule is %s", (northd, type, verdict) => {
-  const fixture = addNat(createDeploymentWithVms(), {
+  const fixture = addNat(1, {
     type,
     external_ip: "10.0.1.200",
     logical_ip: "10.0.1.10",
-  });
+  })(createDeploymentWithVms());
   fixture.set("az1.nb", "NB_Global", "az1", { options: { northd_internal_version: northd } });
   expect(runTrace(fixture.dumps, "vm2", "vm1", { protocol: "tcp", port: 80 }).verdict).toBe(verdict);
 });
@@ -651,10 +621,11 @@ test.each([
 
 test("a drop behind an allow ACL whose set is only in IC-SB names the set and the option", () => {
   const fixture = addAcls(
-    createDeploymentWithVms().add("ic.sb", "Address_Set", { name: "web", availability_zone: "az1" }),
+    2,
+    "ls2",
     { direction: "to-lport", match: "ip4.src == $web", action: "allow-related" },
     { direction: "to-lport", match: "ip", action: "drop" },
-  );
+  )(createDeploymentWithVms().add("ic.sb", "Address_Set", { name: "web", availability_zone: "az1" }));
   expect(runTrace(fixture.dumps).forward.paths[0]?.obstacles).toMatchObject([
     { certain: true, text: expect.stringMatching(/address set web is only in IC-SB.*ic-as-learn=true/) },
   ]);

@@ -1,10 +1,11 @@
 /** The crossing between zones, including peers and zones that were not read. */
 import { expect, test } from "vitest";
-import type { Change, Setup } from "./scenarios.ts";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import {
   acl,
-  addHypervisor,
+  addAcls,
   addIc,
+  addNat,
   addNb,
   addRoutes,
   addSb,
@@ -12,23 +13,18 @@ import {
   combine,
   dropNb,
   nat,
-  onlyRoutes,
   route,
-  setAcls,
   setIcSb,
-  setNat,
   setNb,
   setSb,
-  setVm,
-  testMessages,
-  testTraces,
-  trace,
-} from "./scenarios.ts";
+} from "#test/harness/analysis/fixture-mutations";
+import type { Setup } from "./scenarios.ts";
+import { addHypervisor, onlyRoutes, setVm, testMessages, testTraces, trace } from "./scenarios.ts";
 
 const PEER = "az2 is a peer";
 const [TO_PEER, FROM_PEER] = ["vm1 10.0.2.10", "10.0.2.10 vm1"];
 const dropIc =
-  (table: string, name: string): Change =>
+  (table: string, name: string): FixtureMutation =>
   (fixture) =>
     fixture.drop("ic.sb", table, name);
 const UNBOUND_COPY = setSb(1, "Port_Binding", "ts1-az2", { chassis: null });
@@ -137,7 +133,7 @@ testTraces([
   ["a request from a peer with static routes", [PEER, UNADVERTISED, STATIC_TO_PEER], FROM_PEER, "ok", "ok"],
   [
     "an ACL for the port of a peer",
-    [PEER, setAcls(1, "ts1", acl("to", 'inport == "ts1-az2"', "drop"))],
+    [PEER, addAcls(1, "ts1", acl("to", 'inport == "ts1-az2"', "drop"))],
     FROM_PEER,
     "acl",
   ],
@@ -192,7 +188,7 @@ testTraces([
   ["two addresses without a port", [PEER], "10.0.2.10 10.0.2.11", "address-unknown?", "address-unknown?"],
   [
     "a drop for another remote ingress port, over VXLAN",
-    [VXLAN, setAcls(2, "ts1", acl("to", 'inport == "ts1-az3"', "drop"))],
+    [VXLAN, addAcls(2, "ts1", acl("to", 'inport == "ts1-az3"', "drop"))],
     "vm1 vm2",
     "acl?",
   ],
@@ -241,12 +237,12 @@ test.each<[string, string[], Setup]>([
   [
     "a drop",
     ["request az1 ts1-az2", "request az2 dropped", "reply az2 ts1-az1", "reply az1 vm1"],
-    [setAcls(2, "ls2", acl("to", "ip4.dst == 10.0.2.10", "drop"))],
+    [addAcls(2, "ls2", acl("to", "ip4.dst == 10.0.2.10", "drop"))],
   ],
   [
     "a possible drop",
     ["request az1 ts1-az2", "request az2 vm2?", "reply az2 ts1-az1", "reply az1 vm1"],
-    [setAcls(2, "ls2", acl("to", "ip4.dst == 10.0.2.10 && pkt.mark == 1", "drop"))],
+    [addAcls(2, "ls2", acl("to", "ip4.dst == 10.0.2.10 && pkt.mark == 1", "drop"))],
   ],
   [
     "a missing tunnel",
@@ -256,7 +252,7 @@ test.each<[string, string[], Setup]>([
   [
     "SNAT",
     ["request az1 ts1-az2", "request az2 vm2", "reply az2 ts1-az1", "reply az1 vm1?"],
-    [setNat(1, nat("snat", "169.254.100.1", "10.0.1.0/24"))],
+    [addNat(1, nat("snat", "169.254.100.1", "10.0.1.0/24"))],
   ],
 ])("with %s, the segments for ovn-trace end at %j", (_, expected, setup) => {
   const result = trace(setup);
@@ -369,7 +365,7 @@ testMessages([
 ]);
 
 /** Lets a second router of az1 advertise vm1's network on ts1, for another tenant. */
-function addSecondTenant(tag: string): Change {
+function addSecondTenant(tag: string): FixtureMutation {
   const tags = (name: string) => ({ "ic-route-tag": name, "ic-route-learn-tag-rules": `allow:${name}` });
   const [mac, network] = ["aa:aa:aa:aa:aa:03", "169.254.100.3/24"];
   const owner = { transit_switch: "ts1", availability_zone: "az1" };

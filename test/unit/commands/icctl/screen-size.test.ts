@@ -7,7 +7,7 @@ import { formatDiagnosis } from "#commands/icctl/subcommands/doctor/format";
 import { formatStatus } from "#commands/icctl/subcommands/status/format";
 import { selectPalette } from "#commands/shared/colors";
 import { DeploymentState } from "#deployment/state/deployment-state";
-import { DeploymentFixture } from "#test/unit/analysis/doctor/deployment-fixture";
+import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 
 const COLUMNS = 80;
 const TENANTS = 1000;

@@ -1,21 +1,17 @@
 // Compares the diagnosis of the interconnection with that of the whole deployment, for the failing case of each check.
 
 import { expect, test } from "vitest";
-import { DeploymentState } from "#deployment/state/deployment-state";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
+import { buildDeployment } from "#test/harness/analysis/fixture-mutations";
 import {
   addUnattachedTenants,
   describeDiagnosis,
   selectInterconnection,
 } from "#test/harness/analysis/interconnection";
 import { CASES } from "#test/unit/analysis/doctor/cases/all";
-import type { FixtureMutation } from "#test/unit/analysis/doctor/cases/mutations";
-import { DeploymentFixture } from "#test/unit/analysis/doctor/deployment-fixture";
 
-function build(mutate: FixtureMutation): DeploymentState {
-  const fixture = new DeploymentFixture();
-  mutate(fixture);
-  return addUnattachedTenants(new DeploymentState(fixture.dumps));
-}
+const build = (mutate: FixtureMutation) => addUnattachedTenants(buildDeployment(mutate));
 
 /** The fix of this finding names a load balancer that no router or switch uses. */
 const ABOUT_UNATTACHED_ROWS = /^IC0208 .* backend 10\.0\.2\.5 /;

@@ -7,23 +7,17 @@ import { SCHEMAS } from "#core/model/index";
 import { FetchPlanner } from "#deployment/reader/fetch-planner";
 import { ScopeTracker } from "#deployment/scope/scope-tracker";
 import type { DatabaseId } from "#deployment/state/database-id";
-import { DeploymentState, findRows, getTable } from "#deployment/state/deployment-state";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import { findRows, getTable } from "#deployment/state/deployment-state";
+import { buildDeployment } from "#test/harness/analysis/fixture-mutations";
 import { selectInterconnection } from "#test/harness/analysis/interconnection";
 import { CASES } from "#test/unit/analysis/doctor/cases/all";
-import type { FixtureMutation } from "#test/unit/analysis/doctor/cases/mutations";
-import { DeploymentFixture } from "#test/unit/analysis/doctor/deployment-fixture";
 
 const DATABASES: readonly DatabaseId[] = [
   { database: "icNb", zone: null },
   { database: "icSb", zone: null },
   ...[0, 1].flatMap((zone) => (["nb", "sb"] as const).map((database) => ({ database, zone }))),
 ];
-
-function build(mutate: FixtureMutation = () => {}): DeploymentState {
-  const fixture = new DeploymentFixture();
-  mutate(fixture);
-  return new DeploymentState(fixture.dumps);
-}
 
 function listChanges(before: DeploymentState, after: DeploymentState) {
   return DATABASES.flatMap((id) =>
@@ -56,7 +50,7 @@ function follow(before: DeploymentState, after: DeploymentState) {
 test.each(CASES)(
   "the fault of $code and its repair leave no row missing or outdated (case %$)",
   ({ mutate }) => {
-    const [healthy, faulty] = [build(), build(mutate)];
+    const [healthy, faulty] = [buildDeployment(), buildDeployment(mutate)];
     for (const [before, after] of [
       [healthy, faulty],
       [faulty, healthy],
@@ -72,10 +66,10 @@ test.each(CASES)(
 );
 
 test("a disabled transit port needs no full search", () => {
-  const disabled = build((fixture) =>
+  const disabled = buildDeployment((fixture) =>
     fixture.set("az1.nb", "Logical_Router_Port", "lr1-ts1", { enabled: false }),
   );
-  expect(follow(build(), disabled).isFull).toBe(false);
+  expect(follow(buildDeployment(), disabled).isFull).toBe(false);
 });
 
 test("a full search stops looking for an attached router after its deletion", () => {
@@ -86,7 +80,7 @@ test("a full search stops looking for an attached router after its deletion", ()
     return true;
   };
   const tracker = new ScopeTracker((_, zone) => (zone === 0 ? planner : undefined), true);
-  const attached = build();
+  const attached = buildDeployment();
   const [router] = attached.rows.zones[0]?.nb.table("Logical_Router") ?? [];
   const looksForRouter = (state: DeploymentState) => {
     requested.clear();
@@ -94,7 +88,7 @@ test("a full search stops looking for an attached router after its deletion", ()
     tracker.search(state, { isInterconnection: true });
     return requested.has(router?._uuid);
   };
-  const deleted = build((fixture) => {
+  const deleted = buildDeployment((fixture) => {
     for (const table of [
       "Logical_Router",
       "Logical_Router_Port",

@@ -5,8 +5,8 @@ import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { selectDomains } from "#deployment/scope/select-domains";
 import type { DomainSelector } from "#deployment/state/deployment-scope";
 import { DeploymentState } from "#deployment/state/deployment-state";
+import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 import { CASES } from "#test/unit/analysis/doctor/cases/all";
-import { DeploymentFixture } from "#test/unit/analysis/doctor/deployment-fixture";
 
 const SCOPED_CHECKS = DOCTOR_CHECKS.filter(({ needsAllDomains }) => needsAllDomains !== true);
 

@@ -10,8 +10,8 @@ import {
   listMovedPorts,
   listMovingPorts,
 } from "#operations/gateway/drain-checks";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import { addVms } from "#test/unit/analysis/trace/fixtures";
-import type { Mutation } from "#test/unit/deployment/gateway-mutations";
 import {
   addBfdPeer,
   addChassis,
@@ -29,11 +29,12 @@ import { buildState, listTexts, requireZone } from "../pipeline/fixture-states.t
 
 const GW3 = addChassis("gw3", "registered");
 const setGw1 =
-  (columns: Record<string, unknown>): Mutation =>
+  (columns: Record<string, unknown>): FixtureMutation =>
   (fixture) =>
     fixture.set("az1.nb", "Gateway_Chassis", "gw1", columns);
-const follow: Mutation = (fixture) => fixture.set("az2.sb", "Port_Binding", "ts1-az1", { chassis: "gw3" });
-const disableRouter: Mutation = (fixture) =>
+const follow: FixtureMutation = (fixture) =>
+  fixture.set("az2.sb", "Port_Binding", "ts1-az1", { chassis: "gw3" });
+const disableRouter: FixtureMutation = (fixture) =>
   fixture.set("az1.nb", "Logical_Router", "lr1", { enabled: false });
 
 /** The port is on gw1, and has the standby gw3. */
@@ -43,7 +44,7 @@ const DRAINED = [...PAIR, drain("gw1"), setGw1({ priority: 0, external_ids: RECO
 const MOVE = [bind("gw3"), publish, follow];
 const matchOrNull = (pattern: RegExp | null) => pattern && expect.stringMatching(pattern);
 
-test.each<[string, Mutation[], RegExp[]]>([
+test.each<[string, FixtureMutation[], RegExp[]]>([
   ["a usable standby", PAIR, []],
   ["no standby", [assign("gw1")], [/port lr1-ts1 has no usable standby.*add a standby gateway first/]],
   [
@@ -61,7 +62,7 @@ test.each<[string, Mutation[], RegExp[]]>([
   expect(findDrainErrors(state, requireZone(state), "gw9")).toEqual([]);
 });
 
-test.each<[string, Mutation[], number[]]>([
+test.each<[string, FixtureMutation[], number[]]>([
   ["an active gateway", PAIR, [1, 0, 0]],
   ["the only gateway", [assign("gw1")], [0, 0, 0]],
   ["a standby", [GW3, assign("gw3", "gw1"), ...MOVE], [0, 0, 0]],
@@ -80,7 +81,7 @@ test.each<[string, Mutation[], number[]]>([
 
 describe("warnings", () => {
   const addUplink =
-    (columns: Record<string, unknown>): Mutation =>
+    (columns: Record<string, unknown>): FixtureMutation =>
     (fixture) =>
       fixture.set("az1.nb", "Logical_Router_Port", "lr1-ls1", columns).add("az1.sb", "Port_Binding", {
         logical_port: "cr-lr1-ls1",
@@ -89,11 +90,11 @@ describe("warnings", () => {
         tunnel_key: 9,
         chassis: "gw1",
       });
-  const addOwnGateway: Mutation = (fixture) =>
+  const addOwnGateway: FixtureMutation = (fixture) =>
     addUplink({ gateway_chassis: ["up"] })(
       fixture.add("az1.nb", "Gateway_Chassis", { name: "up", chassis_name: "gw1" }),
     );
-  const addNat: Mutation = (fixture) =>
+  const addNat: FixtureMutation = (fixture) =>
     fixture
       .add("az1.nb", "NAT", {
         _uuid: "nat",
@@ -104,7 +105,7 @@ describe("warnings", () => {
       .set("az1.nb", "Logical_Router", "lr1", { nat: ["nat"] });
   const RESET = /^established connections may stall .* router lr1 move/;
 
-  test.each<[string, boolean, Mutation[], RegExp[]]>([
+  test.each<[string, boolean, FixtureMutation[], RegExp[]]>([
     ["a third chassis", true, [...PAIR, addVms, addBfdPeer], []],
     [
       "only two chassis",
@@ -134,7 +135,7 @@ describe("warnings", () => {
     expect(findDrainErrors(state, requireZone(state), "gw1")).toEqual([]);
   });
 
-  test.each<[string, Mutation[], number, boolean]>([
+  test.each<[string, FixtureMutation[], number, boolean]>([
     ["no drain", PAIR, 0, false],
     ["an intact drain", DRAINED, 0, false],
     ["a priority that is still the lowest", [...DRAINED, setGw1({ priority: 3 })], 1, false],
@@ -152,7 +153,7 @@ describe("warnings", () => {
 });
 
 describe("progress", () => {
-  test.each<[string, Mutation[], RegExp | null, ZoneAccess?]>([
+  test.each<[string, FixtureMutation[], RegExp | null, ZoneAccess?]>([
     ["the mark is missing", PAIR, /^gw1 is not marked as drained/],
     ["the router is pinned", [...DRAINED, ...MOVE, pinRouter], /pinned to gw1/],
     ["the port has not moved", DRAINED, /still active on drained gateway gw1; check that gw3 is up/],
@@ -182,7 +183,7 @@ describe("progress", () => {
     expect(describePendingDrain(state, "az1", "gw1", ["az2"])).toBeNull();
   });
 
-  test.each<[string, Mutation[], RegExp | null, ZoneAccess?]>([
+  test.each<[string, FixtureMutation[], RegExp | null, ZoneAccess?]>([
     ["the mark remains", DRAINED, /^gw1 is marked as drained/],
     [
       "the port has not returned",

@@ -1,7 +1,7 @@
 import { assert, expect, test } from "vitest";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { findMoveWarnings } from "#operations/gateway/drain-checks";
-import { DeploymentFixture } from "#test/unit/analysis/doctor/deployment-fixture";
+import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 import { addChassis, assign } from "#test/unit/deployment/gateway-mutations";
 
 test.each([

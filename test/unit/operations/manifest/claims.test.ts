@@ -3,7 +3,7 @@ import { findSharedGroupErrors, findUnownedObjects, planAdoption } from "#operat
 import { listClaims } from "#operations/manifest/claims";
 import type { Manifest, ZoneManifest } from "#operations/manifest/index";
 import { SimulatedDeployment } from "#operations/pipeline/index";
-import type { Mutation } from "#test/unit/deployment/gateway-mutations";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import { addTransitRouterPort, assignGroup, declarePort } from "#test/unit/deployment/gateway-mutations";
 import { buildState, listTexts, requireZone } from "../pipeline/fixture-states.ts";
 import { attach, buildRequest, mark, ownGroup, ownPort, ownSwitch, shareGroup } from "./requests.ts";
@@ -14,10 +14,10 @@ const CHANGED_GROUP = { ha_chassis_groups: { group1: { gw1: 5 } } };
 const markIncus = mark("ic.nb", "Transit_Switch", "ts1", { "incus-managed": "true" });
 const markNeutron = mark("az1.nb", "Logical_Router_Port", "lr1-ts1", { "neutron:revision_number": "1" });
 
-const claimZone = (sections: Record<string, ZoneManifest>, mutations: Mutation[]) =>
+const claimZone = (sections: Record<string, ZoneManifest>, mutations: FixtureMutation[]) =>
   listClaims(buildState([assignGroup, ...mutations]), [], [buildRequest(sections)]);
 
-test.each<[string, Mutation[], string | undefined]>([
+test.each<[string, FixtureMutation[], string | undefined]>([
   ["no mark", [], undefined],
   ["a switch of Incus", [markIncus], "managed by Incus"],
   ["a router port of Neutron", [markNeutron], "managed by Neutron"],
@@ -30,7 +30,7 @@ test("a port of another manifest does not keep a router from another switch", ()
   expect(claimZone({ red: attach("lr1", "ts2") }, [ownPort("blue")])).toEqual([]);
 });
 
-test.each<[string, Record<string, ZoneManifest>, Mutation[], string | undefined, boolean]>([
+test.each<[string, Record<string, ZoneManifest>, FixtureMutation[], string | undefined, boolean]>([
   ["only its own port uses", { red: { ...LR1, ...CHANGED_GROUP } }, [], undefined, false],
   ["another port uses, unchanged", { red: { ...LR1, ...GROUP } }, [shareGroup], "used by other ports", false],
   [
@@ -79,7 +79,7 @@ const named = (name: string, sections: Omit<Manifest, "version">): Manifest => (
 });
 const TS1 = { transit_switches: { ts1: null } };
 
-test.each<[string, Manifest[], Mutation[], string | null]>([
+test.each<[string, Manifest[], FixtureMutation[], string | null]>([
   ["a switch", [named("red", TS1)], [], "transit switch ts1 is"],
   [
     "only the assertions of a switch",

@@ -3,15 +3,15 @@ import { formatReservationKey } from "#core/model/index";
 import { selectDomains } from "#deployment/scope/select-domains";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { exportManifest } from "#operations/manifest/index";
-import type { Mutation } from "#test/unit/deployment/gateway-mutations";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import { addTransitRouterPort, assignGroup } from "#test/unit/deployment/gateway-mutations";
 import { buildState } from "../pipeline/fixture-states.ts";
 import { mark, ownGroup, ownPort, ownSwitch, shareGroup } from "./requests.ts";
 
-const exportTenant = (mutations: Mutation[], name = "ts1") =>
+const exportTenant = (mutations: FixtureMutation[], name = "ts1") =>
   exportManifest(buildState(mutations), { switches: [name] });
 const addSwitch =
-  (name: string, owner?: string): Mutation =>
+  (name: string, owner?: string): FixtureMutation =>
   (fixture) =>
     fixture.add("ic.nb", "Transit_Switch", { name, external_ids: owner ? { "ovn-ic-apply": owner } : {} });
 
@@ -50,7 +50,7 @@ test("an export omits bookkeeping keys, empty entries, other options and the eff
 });
 
 test("a tenant's export omits the global options and the other transits", () => {
-  const setOption: Mutation = (fixture) =>
+  const setOption: FixtureMutation = (fixture) =>
     fixture.set("ic.nb", "IC_NB_Global", "", { options: { vxlan_mode: "true" } });
   expect(exportTenant([setOption, addSwitch("ts2"), addTransitRouterPort], "ts2")).toEqual({
     version: 1,
@@ -59,7 +59,7 @@ test("a tenant's export omits the global options and the other transits", () => 
   });
 });
 
-test.each<[string, Mutation[], boolean]>([
+test.each<[string, FixtureMutation[], boolean]>([
   ["only its port uses", [], true],
   ["another port uses", [shareGroup], false],
   ["its manifest owns and another port uses", [shareGroup, ownGroup("red"), ownPort("red")], true],
@@ -75,7 +75,7 @@ test.each<[string, Mutation[], boolean]>([
 
 const HUB = [ownSwitch("hub"), addSwitch("ts2", "hub")];
 
-test.each<[string, Mutation[], RegExp]>([
+test.each<[string, FixtureMutation[], RegExp]>([
   ["one manifest", [ownPort("red")], /^red$/],
   ["the manifest without a name", [ownPort("default")], /^ts1$/],
   ["two manifests", [ownPort("red"), ownSwitch("blue")], /^ts1$/],
@@ -100,7 +100,7 @@ test("the name of an export has only valid characters, and a suffix if any was r
 });
 
 test("tenants that route tags divide do not export their common switch", () => {
-  const tagPorts: Mutation = (fixture) => {
+  const tagPorts: FixtureMutation = (fixture) => {
     for (const [n, tag] of [
       [1, "red"],
       [2, "blue"],

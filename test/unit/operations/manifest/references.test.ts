@@ -2,14 +2,14 @@ import { expect, test } from "vitest";
 import { copyDatabase } from "#core/sync/simulation/index";
 import type { Manifest, ZoneManifest } from "#operations/manifest/index";
 import { requireKnownReferences, requireSharedTransits } from "#operations/manifest/references";
-import type { Mutation } from "#test/unit/deployment/gateway-mutations";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import { declarePort } from "#test/unit/deployment/gateway-mutations";
 import { buildState, requireZone } from "../pipeline/fixture-states.ts";
 import { attach, buildRequest, ownPort, ownSwitch, shareSwitch } from "./requests.ts";
 
-const addRouter: Mutation = (fixture) => fixture.add("az1.nb", "Logical_Router", { name: "backend" });
+const addRouter: FixtureMutation = (fixture) => fixture.add("az1.nb", "Logical_Router", { name: "backend" });
 
-test.each<[string, Record<string, ZoneManifest>, Mutation[], string | null]>([
+test.each<[string, Record<string, ZoneManifest>, FixtureMutation[], string | null]>([
   ["an unattached router", { red: attach("backent", "ts1") }, [addRouter], "backend"],
   [
     "an unattached router that only another manifest lists",
@@ -46,7 +46,7 @@ test.each<[string, Record<string, ZoneManifest>, Mutation[], string | null]>([
 
 const listTs1 = (name: string): Manifest[] => [{ version: 1, name, transit_switches: { ts1: null } }];
 
-test.each<[string, string, Manifest[], Mutation[], boolean]>([
+test.each<[string, string, Manifest[], FixtureMutation[], boolean]>([
   ["an unrelated switch", "backend", [], [], false],
   ["a switch that it lists", "backend", listTs1("red"), [], true],
   ["a switch that another manifest lists", "backend", listTs1("blue"), [], false],

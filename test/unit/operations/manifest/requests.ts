@@ -3,7 +3,7 @@ import type { ZoneRequest } from "#operations/manifest/apply-zone";
 import type { ZoneManifest } from "#operations/manifest/index";
 import { listDesiredAttachments } from "#operations/manifest/index";
 import type { AttachmentManifest } from "#operations/manifest/manifest";
-import type { Mutation } from "#test/unit/deployment/gateway-mutations";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 
 /** @param sections the section for az1 in each manifest, by manifest name */
 export function buildRequest(sections: Record<string, ZoneManifest>): ZoneRequest {
@@ -33,7 +33,7 @@ export const mark =
     table: string,
     name: string,
     external_ids: Record<string, string>,
-  ): Mutation =>
+  ): FixtureMutation =>
   (fixture) =>
     fixture.set(database, table, name, { external_ids });
 
@@ -45,5 +45,5 @@ export const ownGroup = (owner: string) =>
 export const shareSwitch = mark("ic.nb", "Transit_Switch", "ts1", { "ovn-ic-shared": "true" });
 
 /** Makes a port outside the interconnection use the group of `assignGroup`. */
-export const shareGroup: Mutation = (fixture) =>
+export const shareGroup: FixtureMutation = (fixture) =>
   fixture.set("az1.nb", "Logical_Router_Port", "lr1-ls1", { ha_chassis_group: "group1" });

@@ -9,16 +9,16 @@ import {
   findIcErrors,
   findUnmanagedOptions,
 } from "#operations/manifest/validate";
-import type { Mutation } from "#test/unit/deployment/gateway-mutations";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import { buildState, listTexts, requireZone } from "../pipeline/fixture-states.ts";
 import { attach, buildRequest, mark } from "./requests.ts";
 
 const setPort =
-  (columns: Record<string, unknown>): Mutation =>
+  (columns: Record<string, unknown>): FixtureMutation =>
   (fixture) =>
     fixture.set("az1.nb", "Logical_Router_Port", "lr1-ts1", columns);
 
-test.each<[Omit<Manifest, "version">, string, Mutation]>([
+test.each<[Omit<Manifest, "version">, string, FixtureMutation]>([
   [
     { transit_routers: { "": null } },
     "the name of a transit router must not be empty",
@@ -35,7 +35,7 @@ test.each<[Omit<Manifest, "version">, string, Mutation]>([
     (fixture) => fixture.set("ic.nb", "Transit_Switch", "ts1", { other_config: { subnett: "y" } }),
   ],
 ])("%j is an error unless IC-NB already has it", (sections, text, mutation) => {
-  const check = (...mutations: Mutation[]) =>
+  const check = (...mutations: FixtureMutation[]) =>
     listTexts(findIcErrors({ version: 1, ...sections }, buildState(mutations)));
   expect([check(), check(mutation)]).toEqual([[text], []]);
 });
@@ -47,7 +47,7 @@ test.each<[AttachmentManifest, string]>([
   [{ options: { route_tabel: "red" } }, "unknown key route_tabel on the port of lr1 on ts1"],
   [RULES, "ic-route-learn-tag-rules=allow:red would be ignored"],
 ])("%j is an error unless the port already has it", (port, text) => {
-  const check = (...mutations: Mutation[]) => {
+  const check = (...mutations: FixtureMutation[]) => {
     const state = buildState([(fixture) => fixture.runOvnController("az1", "23.03.1"), ...mutations]);
     return listTexts(
       findAttachmentErrors(buildRequest({ red: attach("lr1", "ts1", port) }), requireZone(state)),
@@ -73,7 +73,7 @@ const ownTag = mark("az1.nb", "Logical_Router_Port", "lr1-ts1", {
   "ovn-ic-apply:options:ic-route-tag": "blue",
 });
 
-test.each<[string, ZoneManifest, Mutation[], string[]]>([
+test.each<[string, ZoneManifest, FixtureMutation[], string[]]>([
   ["is omitted", attach("lr1", "ts1"), [], ["ic-route-tag=red on port lr1-ts1 is not in the manifest"]],
   ["is listed", attach("lr1", "ts1", TAG), [], []],
   ["belongs to a manifest", attach("lr1", "ts1"), [ownTag], []],

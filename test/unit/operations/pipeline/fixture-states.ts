@@ -3,13 +3,16 @@ import { assert } from "vitest";
 import type { Problem } from "#core/util/problem";
 import type { LoadedZone } from "#deployment/state/deployment-state";
 import { DeploymentState } from "#deployment/state/deployment-state";
-import { DeploymentFixture } from "#test/unit/analysis/doctor/deployment-fixture";
-import type { Mutation } from "#test/unit/deployment/gateway-mutations";
+import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 
 /** The zones whose NB and SB are not read. Default: none. */
 export type ZoneAccess = Readonly<Record<string, "unreachable" | "peer">>;
 
-export function buildState(mutations: readonly Mutation[] = [], access: ZoneAccess = {}): DeploymentState {
+export function buildState(
+  mutations: readonly FixtureMutation[] = [],
+  access: ZoneAccess = {},
+): DeploymentState {
   const fixture = new DeploymentFixture();
   for (const mutate of mutations) mutate(fixture);
   const { dumps } = fixture;

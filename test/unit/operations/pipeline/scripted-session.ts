@@ -6,7 +6,7 @@ import type { TimedWait } from "#core/util/clock";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { ChangeSession } from "#operations/pipeline/index";
 import type { Probed } from "#operations/pipeline/plan/probe-components";
-import { STOPPED } from "#test/unit/analysis/doctor/deployment-fixture";
+import { STOPPED } from "#test/harness/analysis/deployment-fixture";
 import type { LivenessScript } from "../liveness-results.ts";
 import { buildLiveness } from "../liveness-results.ts";
 

@@ -10,10 +10,10 @@ import {
 } from "#operations/snapshot/restore-checks";
 import { prepareRestore } from "#operations/snapshot/restore-snapshot";
 import { loadSavedDatabase } from "#operations/snapshot/saved-database";
+import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import { toDeploymentState } from "#test/harness/deployment/dumps";
 import { MemoryZone } from "#test/harness/memory/memory-zone";
-import { DeploymentFixture } from "#test/unit/analysis/doctor/deployment-fixture";
-import type { Mutation } from "#test/unit/deployment/gateway-mutations";
 import { declarePort } from "#test/unit/deployment/gateway-mutations";
 import { buildState, listTexts } from "../pipeline/fixture-states.ts";
 import type { Tables } from "./ic-databases.ts";
@@ -66,16 +66,16 @@ test.each<[Tables, number]>([
 });
 
 describe("lost ports", () => {
-  const deletePort: Mutation = (fixture) =>
+  const deletePort: FixtureMutation = (fixture) =>
     fixture
       .drop("az1.nb", "Logical_Switch_Port", "ts1-az1")
       .set("az1.nb", "Logical_Switch", "ts1", { ports: ["ts1-az2"] });
-  const deleteRouterPort: Mutation = (fixture) =>
+  const deleteRouterPort: FixtureMutation = (fixture) =>
     fixture
       .drop("az1.nb", "Logical_Router_Port", "lr1-ts1")
       .set("az1.nb", "Logical_Router", "lr1", { ports: ["lr1-ls1"] });
-  const deleteSwitch: Mutation = (fixture) => fixture.drop("ic.nb", "Transit_Switch");
-  const deleteBindings: Mutation = (fixture) => fixture.drop("ic.sb", "Port_Binding");
+  const deleteSwitch: FixtureMutation = (fixture) => fixture.drop("ic.nb", "Transit_Switch");
+  const deleteBindings: FixtureMutation = (fixture) => fixture.drop("ic.sb", "Port_Binding");
 
   test("a deleted switch port is linked to its router port again", () => {
     const argv =

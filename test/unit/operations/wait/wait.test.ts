@@ -7,7 +7,7 @@ import { requireLogicalFlows } from "#operations/wait/route-in-flows";
 import type { WaitOptions } from "#operations/wait/wait";
 import { waitForConditions } from "#operations/wait/wait";
 import type { WaitCondition, WaitResult } from "#operations/wait/wait-conditions";
-import { UNRESPONSIVE, WORKING } from "#test/unit/analysis/doctor/deployment-fixture";
+import { UNRESPONSIVE, WORKING } from "#test/harness/analysis/deployment-fixture";
 
 const REACHED: WaitResult = { state: "reached", text: "reached" };
 const MISSING: WaitResult = { state: "missing", text: "missing" };

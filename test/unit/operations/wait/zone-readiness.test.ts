@@ -9,8 +9,8 @@ import { yieldToIo } from "#core/util/event-loop";
 import { ProblemError } from "#core/util/problem";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { ZoneReadiness } from "#operations/wait/zone-readiness";
-import { STOPPED, UNRESPONSIVE, WORKING } from "#test/unit/analysis/doctor/deployment-fixture";
-import type { Mutation } from "#test/unit/deployment/gateway-mutations";
+import { STOPPED, UNRESPONSIVE, WORKING } from "#test/harness/analysis/deployment-fixture";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import type { LivenessScript } from "../liveness-results.ts";
 import { buildLiveness, FROM_CRON, IMPAIRED, UNKNOWN, UNTESTABLE, withGateway } from "../liveness-results.ts";
 import { buildState } from "../pipeline/fixture-states.ts";
@@ -244,8 +244,8 @@ describe("a zone that runs from cron", () => {
   const text = expect.stringMatching(
     /^zone az1: sync runs from cron .*; no changes are pending; ovn-northd responded$/,
   );
-  const withdraw: Mutation = (fixture) => fixture.drop("ic.sb", "Route", "az1");
-  const addStaleDatapath: Mutation = (fixture) =>
+  const withdraw: FixtureMutation = (fixture) => fixture.drop("ic.sb", "Route", "az1");
+  const addStaleDatapath: FixtureMutation = (fixture) =>
     fixture.add("ic.sb", "Datapath_Binding", { _uuid: "old", transit_switch: "old", tunnel_key: 16711690 });
   const ONE_CHANGE = missing("zone az1 runs sync from cron, and has 1 pending change");
 

@@ -7,14 +7,14 @@ import {
   listBackendRenameCommands,
 } from "#operations/zone/dependents";
 import { checkZoneRemoval } from "#operations/zone/removal-check";
+import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import { toDeploymentState } from "#test/harness/deployment/dumps";
 import { MemoryZone } from "#test/harness/memory/memory-zone";
 import { drainFixtureZone } from "#test/unit/analysis/doctor/cases/load-balancers";
 import { addOtherTenantPort } from "#test/unit/analysis/doctor/cases/mutations";
-import { DeploymentFixture } from "#test/unit/analysis/doctor/deployment-fixture";
 import { addPolicy } from "#test/unit/analysis/reachability/fixtures";
 import { createDeploymentWithVms } from "#test/unit/analysis/trace/fixtures";
-import type { Mutation } from "#test/unit/deployment/gateway-mutations";
 import { addTransitRouterPort, declarePort } from "#test/unit/deployment/gateway-mutations";
 import { buildState } from "../pipeline/fixture-states.ts";
 
@@ -118,7 +118,7 @@ test("a drained zone is not safe to remove while IC-NB declares a port on its ga
 
 test("only the health checks of backends in the zone depend on it, and an unread zone is unknown", () => {
   const monitor = { port: 80, remote: true };
-  const addMonitors: Mutation = (fixture) =>
+  const addMonitors: FixtureMutation = (fixture) =>
     fixture.add(
       "az1.sb",
       "Service_Monitor",
@@ -147,14 +147,14 @@ test("a withdrawn route via another zone's port does not depend on the zone", ()
 });
 
 const declareVmPort =
-  (chassis: string): Mutation =>
+  (chassis: string): FixtureMutation =>
   (fixture) => {
     declarePort(chassis)(fixture);
     fixture.set("ic.nb", "Transit_Switch_Port", "ts1-az1", { type: "", peer: "" });
     fixture.set("az1.nb", "Logical_Switch_Port", "ts1-az1", { type: "" });
   };
 
-test.each<[string, Mutation[], boolean]>([
+test.each<[string, FixtureMutation[], boolean]>([
   ["a declared router port", [declarePort("gw1")], false],
   ["a declared VM port on its gateway", [declareVmPort("gw1")], true],
   ["a declared VM port without a chassis", [declareVmPort("")], false],

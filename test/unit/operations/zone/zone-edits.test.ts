@@ -13,10 +13,10 @@ import {
   renameZoneRow,
   setZoneName,
 } from "#operations/zone/zone-edits";
-import type { Mutation } from "#test/unit/deployment/gateway-mutations";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import { buildState, listTexts, requireZone } from "../pipeline/fixture-states.ts";
 
-async function applyEdits(mutations: readonly Mutation[], ...edits: DatabaseEdit[]) {
+async function applyEdits(mutations: readonly FixtureMutation[], ...edits: DatabaseEdit[]) {
   const simulation = new SimulatedDeployment(buildState(mutations));
   for (const edit of edits) await simulation.apply(edit);
   return simulation.getState();
@@ -32,10 +32,10 @@ const editNb = (fill: DatabaseEdit<"nb">["fill"]): DatabaseEdit<"nb"> => ({
   zone: "az1",
   fill,
 });
-const enableRbac: Mutation = (fixture) => fixture.enableRbac();
-const renameRow: Mutation = (fixture) =>
+const enableRbac: FixtureMutation = (fixture) => fixture.enableRbac();
+const renameRow: FixtureMutation = (fixture) =>
   fixture.set("ic.sb", "Availability_Zone", "az1", { _uuid: "az1", name: "rome" });
-const reserve: Mutation = (fixture) =>
+const reserve: FixtureMutation = (fixture) =>
   fixture.set("ic.nb", "Transit_Switch", "ts1", {
     external_ids: {
       [formatReservationKey("169.254.100.1")]: "az1/lr1",
@@ -44,14 +44,14 @@ const reserve: Mutation = (fixture) =>
   });
 
 describe("IC-SB", () => {
-  const addMonitor: Mutation = (fixture) =>
+  const addMonitor: FixtureMutation = (fixture) =>
     fixture.add("ic.sb", "Service_Monitor", {
       source_availability_zone: "az1",
       target_availability_zone: "az2",
       rbac_owner: "az1",
     });
 
-  test.each<[string, Mutation[], DatabaseEdit<"icSb">["fill"], string[]]>([
+  test.each<[string, FixtureMutation[], DatabaseEdit<"icSb">["fill"], string[]]>([
     ["deleting a zone removes only its rows", [], (txn) => deleteZoneRows(txn, "az1"), ["az2"]],
     ["deleting an unknown zone changes nothing", [], (txn) => deleteZoneRows(txn, "az9"), ["az1", "az2"]],
     [
@@ -80,7 +80,7 @@ describe("IC-SB", () => {
   });
 
   test("a rename keeps the owner of a row that belongs to another zone", async () => {
-    const misown: Mutation = (fixture) => fixture.set("ic.sb", "Route", "az2", { rbac_owner: "az1" });
+    const misown: FixtureMutation = (fixture) => fixture.set("ic.sb", "Route", "az2", { rbac_owner: "az1" });
     const { rows } = await applyEdits(
       [enableRbac, misown],
       editIcSb((txn) => renameZoneRow(txn, "az1", "rome")),
@@ -136,7 +136,7 @@ test.each([
 });
 
 test("a name is in use by a zone, an owner or a reservation", () => {
-  const misown: Mutation = (fixture) => fixture.set("ic.sb", "Route", "az1", { rbac_owner: "old" });
+  const misown: FixtureMutation = (fixture) => fixture.set("ic.sb", "Route", "az1", { rbac_owner: "old" });
   const state = buildState([enableRbac, misown, reserve]);
   expect(["az2", "old", "az10", "az"].filter((name) => isZoneNameInUse(state, name))).toEqual([
     "az2",
@@ -147,13 +147,13 @@ test("a name is in use by a zone, an owner or a reservation", () => {
 
 describe("drain", () => {
   const advertise =
-    (value: string | undefined, drained?: string): Mutation =>
+    (value: string | undefined, drained?: string): FixtureMutation =>
     (fixture) =>
       fixture.set("az1.nb", "NB_Global", "az1", {
         options: { "ic-route-adv": value, "ovn-ic-drained": drained },
       });
   const [drain, undrain] = [editNb((txn) => setZoneDrained(txn)), editNb((txn) => setZoneDrained(txn, true))];
-  const readOptions = async (mutation: Mutation, ...edits: DatabaseEdit[]) => {
+  const readOptions = async (mutation: FixtureMutation, ...edits: DatabaseEdit[]) => {
     const { options } = requireZone(await applyEdits([mutation], ...edits)).view;
     return [options.get("ic-route-adv"), options.get("ovn-ic-drained")];
   };
@@ -175,12 +175,12 @@ describe("lost zone", () => {
   const SILENT = expect.stringContaining("a silent controller does not prove");
   const LOST = "no other zone advertises 10.0.2.0/24 on ts1";
   const setRoute =
-    (zone: string, columns: Record<string, unknown>): Mutation =>
+    (zone: string, columns: Record<string, unknown>): FixtureMutation =>
     (fixture) =>
       fixture.set("ic.sb", "Route", zone, columns);
   const duplicate = setRoute("az1", { ip_prefix: "10.0.2.0/24" });
 
-  test.each<[string, Mutation[], unknown[]]>([
+  test.each<[string, FixtureMutation[], unknown[]]>([
     ["a unique prefix", [], [SILENT, LOST]],
     ["a prefix that az1 also advertises", [duplicate], [SILENT]],
     [

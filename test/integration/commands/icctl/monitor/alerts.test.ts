@@ -3,12 +3,12 @@ import { expect, test } from "vitest";
 import type { DeploymentStatus, TenantStatus } from "#analysis/status/status";
 import { computeStatus, deriveStatus } from "#analysis/status/status";
 import { DeploymentState } from "#deployment/state/deployment-state";
+import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 import { followChange } from "#test/harness/analysis/loss-agreement";
 import type { Alert } from "#test/harness/icctl/alerts";
 import { evaluateAlerts, scrapeMonitor } from "#test/harness/icctl/alerts";
 import { SLOW_TEST_TIMEOUT_MS } from "#test/harness/wait";
 import { CASES } from "#test/unit/analysis/doctor/cases/all";
-import { DeploymentFixture } from "#test/unit/analysis/doctor/deployment-fixture";
 import { addPolicy, addRoutedNetworks } from "#test/unit/analysis/reachability/fixtures";
 import { createDeploymentWithVms } from "#test/unit/analysis/trace/fixtures";
 

@@ -1,6 +1,7 @@
 /** Cases for the checks of route aggregates. */
+
+import type { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 import { labelToUuid } from "#test/harness/memory/fixture-database";
-import type { DeploymentFixture } from "../deployment-fixture.ts";
 import type { CheckCase } from "./mutations.ts";
 import { nbUuid, setPortOptions } from "./mutations.ts";
 

@@ -1,6 +1,6 @@
 /** Cases in which the tunnel keys of two transit switches are crossed. */
 
-import type { DeploymentFixture } from "../deployment-fixture.ts";
+import type { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 import { addTenant } from "../tenant-fixture.ts";
 import type { CheckCase } from "./mutations.ts";
 

@@ -1,11 +1,12 @@
 /** Test cases for the gateway chassis of transit ports, and for routers with several gateway ports. */
 
+import type { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
+import { setZoneOptions } from "#test/harness/analysis/fixture-mutations";
 import { addChassis, addSbGroup, assign } from "#test/unit/deployment/gateway-mutations";
 import { addVms } from "../../trace/fixtures.ts";
-import type { DeploymentFixture } from "../deployment-fixture.ts";
 import { PlatformFixture } from "../platform-fixtures.ts";
 import type { CheckCase } from "./mutations.ts";
-import { nbUuid, setZoneOptions } from "./mutations.ts";
+import { nbUuid } from "./mutations.ts";
 
 const setGateway = (port: string, chassis: string) => (fixture: DeploymentFixture) =>
   fixture
@@ -41,7 +42,7 @@ const addSnat = (columns: object) => (fixture: DeploymentFixture) =>
     .set("az1.nb", "Logical_Router", "lr1", { nat: ["snat"] });
 
 const addLoadBalancer = (release: string) => (fixture: DeploymentFixture) =>
-  setZoneOptions({ northd_internal_version: `${release}-20.27.0-70.6` })(addTwoGateways(fixture))
+  setZoneOptions(1, { northd_internal_version: `${release}-20.27.0-70.6` })(addTwoGateways(fixture))
     .add("az1.nb", "Load_Balancer", { name: "web", vips: { "203.0.113.80:80": "10.0.1.2:80" } })
     .set("az1.nb", "Logical_Router", "lr1", { load_balancer: ["web"] });
 
@@ -76,7 +77,7 @@ export const addVlanNetwork = (mappings: string) => (fixture: DeploymentFixture)
 const drainWithPriority =
   (priority: number, drained = "gw1") =>
   (fixture: DeploymentFixture) =>
-    setZoneOptions({ [`ovn-ic-drained-gateway-${drained}`]: "true" })(fixture)
+    setZoneOptions(1, { [`ovn-ic-drained-gateway-${drained}`]: "true" })(fixture)
       .add("az1.sb", "Encap", { _uuid: "gw3", type: "geneve", ip: "10.255.0.3", chassis_name: "gw3" })
       .add("az1.sb", "Chassis", { name: "gw3", encaps: ["gw3"], other_config: { "is-interconn": "true" } })
       .add("ic.sb", "Encap", { _uuid: "gw3", type: "geneve", ip: "10.255.0.3", gateway_name: "gw3" })
@@ -109,7 +110,7 @@ export const GATEWAY_PORT_CASES: readonly CheckCase[] = [
   {
     code: "IC0420",
     mutate: (fixture) =>
-      setZoneOptions({ "ovn-ic-drained-gateway-gw1": undefined })(drainWithPriority(5)(fixture)).set(
+      setZoneOptions(1, { "ovn-ic-drained-gateway-gw1": undefined })(drainWithPriority(5)(fixture)).set(
         "az1.nb",
         "Gateway_Chassis",
         "second",

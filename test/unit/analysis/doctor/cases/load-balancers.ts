@@ -1,7 +1,7 @@
 /** A load balancer with backends in both zones. */
 
+import type { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 import { createDeploymentWithVms } from "../../trace/fixtures.ts";
-import type { DeploymentFixture } from "../deployment-fixture.ts";
 
 /** Adds the load balancer `shop` with the VIP 10.9.9.9:80 to a switch or a router of az1. */
 export function addShop(

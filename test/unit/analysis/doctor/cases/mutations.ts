@@ -3,10 +3,10 @@
 import type { DoctorFinding } from "#analysis/doctor/index";
 import type { CheckCode } from "#analysis/doctor/model/check";
 import type { Severity } from "#core/util/severity";
+import type { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
+import { setRouterPort } from "#test/harness/analysis/fixture-mutations";
 import { labelToUuid } from "#test/harness/memory/fixture-database";
-import type { DeploymentFixture } from "../deployment-fixture.ts";
-
-export type FixtureMutation = (fixture: DeploymentFixture) => unknown;
 
 /** A code and a severity that doctor reports, such as `IC0408 error`. */
 export type ExpectedFinding = `${CheckCode} ${Severity}`;
@@ -44,19 +44,8 @@ export const noChange: FixtureMutation = () => {};
 /** Returns the UUID of a row in az1's NB. */
 export const nbUuid = (table: string, name: string) => labelToUuid("nb", table, name);
 
-/** Sets NB_Global options in az1. */
-export const setZoneOptions = (more: object) => (fixture: DeploymentFixture) =>
-  fixture.set("az1.nb", "NB_Global", "az1", { options: more });
-
 /** Sets options on the router port that connects az1 to the transit switch. */
-export const setPortOptions = (more: object) => (fixture: DeploymentFixture) =>
-  fixture.set("az1.nb", "Logical_Router_Port", "lr1-ts1", { options: more });
-
-/** Deletes the route that az1 has learned. */
-export const forgetRoutes = (fixture: DeploymentFixture) =>
-  fixture
-    .drop("az1.nb", "Logical_Router_Static_Route")
-    .set("az1.nb", "Logical_Router", "lr1", { static_routes: [] });
+export const setPortOptions = (options: object) => setRouterPort(1, "lr1-ts1", { options });
 
 /** Registers a port of az2 on ts2, another tenant's transit switch, which reuses the subnet of ts1. */
 export const addOtherTenantPort = (address: string) => (fixture: DeploymentFixture) =>

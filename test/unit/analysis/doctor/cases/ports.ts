@@ -1,8 +1,8 @@
 /** Cases for the transit switch and port checks. */
 
+import type { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 import { createDeploymentWithVms } from "#test/unit/analysis/trace/fixtures";
 import { declarePort } from "#test/unit/deployment/gateway-mutations";
-import type { DeploymentFixture } from "../deployment-fixture.ts";
 import { addLeafSwitch } from "../leaf-switch.ts";
 import { PlatformFixture } from "../platform-fixtures.ts";
 import type { CheckCase } from "./mutations.ts";

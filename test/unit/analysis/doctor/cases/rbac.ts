@@ -1,6 +1,7 @@
 /** Cases for the checks of row owners and restricted controllers. */
+
+import type { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 import { labelToUuid } from "#test/harness/memory/fixture-database";
-import type { DeploymentFixture } from "../deployment-fixture.ts";
 import type { CheckCase } from "./mutations.ts";
 
 /** Enables RBAC and adds a route for 10.0.9.0/24 to zone az1, with the given owner. */

@@ -1,8 +1,9 @@
 // Cases for incompatible releases.
 
-import type { DeploymentFixture } from "../deployment-fixture.ts";
+import type { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
+import { setZoneOptions } from "#test/harness/analysis/fixture-mutations";
 import type { CheckCase } from "./mutations.ts";
-import { nbUuid, setZoneOptions } from "./mutations.ts";
+import { nbUuid } from "./mutations.ts";
 
 /** Deletes the routes that az1 has learned. */
 export const loseLearnedRoutes = (fixture: DeploymentFixture) =>
@@ -26,7 +27,7 @@ export const limitKeysAfterUpgrade = (count: number) => (fixture: DeploymentFixt
 export const announceFeatures =
   (northd: string, features: readonly string[], chassis = "gw1") =>
   (fixture: DeploymentFixture) =>
-    setZoneOptions({ northd_internal_version: `${northd}-21.8.0-85.13` })(fixture).set(
+    setZoneOptions(1, { northd_internal_version: `${northd}-21.8.0-85.13` })(fixture).set(
       "az1.sb",
       "Chassis",
       chassis,

@@ -1,40 +1,33 @@
 /** Test cases for route exchange that is enabled on only one side, and for conflicts with learned routes. */
 
+import type { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
+import type { Zone } from "#test/harness/analysis/fixture-mutations";
+import {
+  addLoadBalancers,
+  addNat,
+  addOwnRoute,
+  addRoutes,
+  combine,
+  nat,
+  route,
+  setRelease,
+  setZoneOptions,
+} from "#test/harness/analysis/fixture-mutations";
 import { labelToUuid } from "#test/harness/memory/fixture-database";
-import type { DeploymentFixture } from "../deployment-fixture.ts";
 import { addShop, addShopHealthCheck, drainFixtureZone } from "./load-balancers.ts";
-import type { CheckCase, FixtureMutation } from "./mutations.ts";
-import { addOtherTenantPort, nbUuid, setZoneOptions } from "./mutations.ts";
-
-const combine =
-  (...changes: readonly FixtureMutation[]): FixtureMutation =>
-  (fixture) => {
-    for (const change of changes) change(fixture);
-  };
-
-const setNorthdRelease = (release: string) =>
-  setZoneOptions({ northd_internal_version: `${release}-21.7.0-82.0` });
-
-const setPeerOptions = (more: object) => (fixture: DeploymentFixture) =>
-  fixture.set("az2.nb", "NB_Global", "az2", { options: more });
+import type { CheckCase } from "./mutations.ts";
+import { addOtherTenantPort, nbUuid } from "./mutations.ts";
 
 const exchangeDefaultRoutes = combine(
-  setZoneOptions({ "ic-route-adv-default": "true" }),
-  setPeerOptions({ "ic-route-learn-default": "true" }),
+  setZoneOptions(1, { "ic-route-adv-default": "true" }),
+  setZoneOptions(2, { "ic-route-learn-default": "true" }),
 );
 
 /** Adds a static route to az1's router, in addition to the router's learned route. */
-const addStaticRoute =
-  (prefix: string, nexthop: string, policy = "dst-ip") =>
-  (fixture: DeploymentFixture) =>
-    fixture
-      .add("az1.nb", "Logical_Router_Static_Route", { _uuid: "own", ip_prefix: prefix, nexthop, policy })
-      .set("az1.nb", "Logical_Router", "lr1", { static_routes: ["10.0.2.1/24", "own"] });
+const addStaticRoute = (prefix: string, nexthop: string, policy = "dst-ip") =>
+  addOwnRoute(prefix, nexthop, { policy });
 
-const addLoadBalancer = (fixture: DeploymentFixture) =>
-  fixture
-    .add("az1.nb", "Load_Balancer", { name: "web", vips: { "10.0.1.100:80": "10.0.1.5:80" } })
-    .set("az1.nb", "Logical_Router", "lr1", { load_balancer: ["web"] });
+const addLoadBalancer = addLoadBalancers(1, "lr1", { name: "web", vips: { "10.0.1.100:80": "10.0.1.5:80" } });
 
 /** Adds a route that az1's router learned through BGP at its transit port. */
 export const addBgpRoute =
@@ -85,15 +78,11 @@ const setPeerGateway = (fixture: DeploymentFixture) =>
     .add("az2.nb", "Gateway_Chassis", { name: "lr2-ts1-gw2", chassis_name: "gw2" })
     .set("az2.nb", "Logical_Router_Port", "lr2-ts1", { gateway_chassis: ["lr2-ts1-gw2"] });
 
-const addPeerDnat = (address: string) => (fixture: DeploymentFixture) =>
-  setPeerGateway(fixture)
-    .add("az2.nb", "NAT", { _uuid: "dnat", type: "dnat", external_ip: address, logical_ip: "10.0.2.10" })
-    .set("az2.nb", "Logical_Router", "lr2", { nat: ["dnat"] });
+const addPeerDnat = (address: string) =>
+  combine(setPeerGateway, addNat(2, nat("dnat", address, "10.0.2.10", { _uuid: "dnat" })));
 
-const addPeerStaticRoute = (prefix: string, nexthop: string) => (fixture: DeploymentFixture) =>
-  fixture
-    .add("az2.nb", "Logical_Router_Static_Route", { _uuid: "peer", ip_prefix: prefix, nexthop })
-    .set("az2.nb", "Logical_Router", "lr2", { static_routes: ["10.0.1.1/24", "peer"] });
+const addPeerStaticRoute = (prefix: string, nexthop: string) =>
+  addRoutes(2, route(prefix, nexthop, { _uuid: "peer" }));
 
 const addAddressSet = (name: string, address: string) => (fixture: DeploymentFixture) =>
   fixture.add("az1.sb", "Address_Set", { name, addresses: [address] });
@@ -148,23 +137,16 @@ const addPeerNetworks =
   (fixture: DeploymentFixture) =>
     fixture.set("az2.nb", "Logical_Router_Port", "lr2-ls1", { networks: ["10.0.2.1/24", ...networks] });
 
-const addNat =
-  (database: "az1.nb" | "az2.nb", router: string, address: string) => (fixture: DeploymentFixture) =>
-    fixture
-      .add(database, "NAT", { _uuid: "nat", type: "snat", external_ip: address, logical_ip: "10.0.0.0/8" })
-      .set(database, "Logical_Router", router, { nat: ["nat"] });
+const addSnat = (n: Zone, address: string) => addNat(n, nat("snat", address, "10.0.0.0/8", { _uuid: "nat" }));
 
-const addVip = (vip: string) => (fixture: DeploymentFixture) =>
-  fixture
-    .add("az1.nb", "Load_Balancer", { name: "web", vips: { [vip]: "10.0.1.4:80" } })
-    .set("az1.nb", "Logical_Router", "lr1", { load_balancer: ["web"] });
+const addVip = (vip: string) => addLoadBalancers(1, "lr1", { name: "web", vips: { [vip]: "10.0.1.4:80" } });
 
 export const ROUTE_CONFLICT_CASES: readonly CheckCase[] = [
   {
     code: "IC0601",
     mutate: combine(
       addStaticRoute("0.0.0.0/0", "10.0.1.9"),
-      setPeerOptions({ "ic-route-learn-default": "true" }),
+      setZoneOptions(2, { "ic-route-learn-default": "true" }),
     ),
     findings: ["IC0601 note"],
     fix: ["az1: ovn-nbctl list NB_Global .", "ic: ovn-icctl route explain 0.0.0.0/0"],
@@ -172,7 +154,7 @@ export const ROUTE_CONFLICT_CASES: readonly CheckCase[] = [
   },
   {
     code: "IC0601",
-    mutate: combine(addLoadBalancer, setPeerOptions({ "ic-route-learn-lb": "true" })),
+    mutate: combine(addLoadBalancer, setZoneOptions(2, { "ic-route-learn-lb": "true" })),
     findings: ["IC0601 note"],
     fix: ["az1: ovn-nbctl set NB_Global . options:ic-route-adv-lb=true ?"],
     nearMiss: addLoadBalancer,
@@ -205,10 +187,10 @@ export const ROUTE_CONFLICT_CASES: readonly CheckCase[] = [
   },
   {
     code: "IC0615",
-    mutate: combine(setNorthdRelease("26.03.1"), setLearnedOrigin("connected-dynamic")),
+    mutate: combine(setRelease(1, "26.03.1"), setLearnedOrigin("connected-dynamic")),
     findings: ["IC0206 warning", "IC0615 note"],
     fix: [],
-    nearMiss: combine(setNorthdRelease("26.09.0"), setLearnedOrigin("connected-dynamic")),
+    nearMiss: combine(setRelease(1, "26.09.0"), setLearnedOrigin("connected-dynamic")),
     nearMissFindings: ["IC0206 warning"],
   },
   {
@@ -304,24 +286,27 @@ export const ROUTE_CONFLICT_CASES: readonly CheckCase[] = [
   {
     code: "IC0601",
     mutate: combine(
-      setZoneOptions({ "ic-route-adv": "false" }),
+      setZoneOptions(1, { "ic-route-adv": "false" }),
       addPeerStaticRoute("10.9.0.0/16", "10.0.2.9"),
     ),
     findings: ["IC0206 warning", "IC0601 note", "IC0703 error"],
     fix: ["az1: ovn-nbctl set NB_Global . options:ic-route-adv=true ?"],
     nearMiss: combine(
-      setZoneOptions({ "ic-route-adv": "false" }),
+      setZoneOptions(1, { "ic-route-adv": "false" }),
       addPeerStaticRoute("10.0.1.0/24", "169.254.100.1"),
     ),
     nearMissFindings: ["IC0206 warning", "IC0703 error"],
   },
   {
     code: "IC0601",
-    mutate: combine(setZoneOptions({ "ic-route-learn": "false" }), addStaticRoute("10.9.0.0/16", "10.0.1.9")),
+    mutate: combine(
+      setZoneOptions(1, { "ic-route-learn": "false" }),
+      addStaticRoute("10.9.0.0/16", "10.0.1.9"),
+    ),
     findings: ["IC0206 warning", "IC0601 note", "IC0701 error"],
     fix: ["az1: ovn-nbctl set NB_Global . options:ic-route-learn=true ?"],
     nearMiss: combine(
-      setZoneOptions({ "ic-route-learn": "false" }),
+      setZoneOptions(1, { "ic-route-learn": "false" }),
       addStaticRoute("10.0.2.0/24", "169.254.100.2"),
     ),
     nearMissFindings: ["IC0206 warning", "IC0701 error"],
@@ -340,11 +325,11 @@ export const ROUTE_CONFLICT_CASES: readonly CheckCase[] = [
   },
   {
     code: "IC0617",
-    mutate: combine(setNorthdRelease("23.03.1"), setLearnedOrigin("static"), setRouteTable),
+    mutate: combine(setRelease(1, "23.03.1"), setLearnedOrigin("static"), setRouteTable),
     findings: ["IC0206 warning", "IC0617 note"],
     fix: ["az1: ovn-nbctl list Logical_Router_Port lr1-ls1", "ic: ovn-icctl route explain 10.0.2.0/24"],
     // Learned connected routes apply to all route tables.
-    nearMiss: combine(setNorthdRelease("23.03.1"), setRouteTable),
+    nearMiss: combine(setRelease(1, "23.03.1"), setRouteTable),
   },
   {
     code: "IC0608",
@@ -379,18 +364,18 @@ export const ROUTE_CONFLICT_CASES: readonly CheckCase[] = [
   },
   {
     code: "IC0618",
-    mutate: combine(setNorthdRelease("25.03.1"), addStaticRoute("10.0.2.0/24", "169.254.100.9")),
+    mutate: combine(setRelease(1, "25.03.1"), addStaticRoute("10.0.2.0/24", "169.254.100.9")),
     findings: ["IC0206 warning", "IC0618 warning", "IC0620 error"],
     fix: [
       `az1: ovn-nbctl list Logical_Router_Static_Route ${nbUuid("Logical_Router_Static_Route", "own")}`,
       "ic: ovn-icctl route explain 10.0.2.0/24",
     ],
-    nearMiss: combine(setNorthdRelease("25.03.1"), addStaticRoute("10.0.2.0/24", "169.254.100.2")),
+    nearMiss: combine(setRelease(1, "25.03.1"), addStaticRoute("10.0.2.0/24", "169.254.100.2")),
     nearMissFindings: ["IC0206 warning"],
   },
   {
     code: "IC0618",
-    mutate: combine(setNorthdRelease("25.03.1"), addStaticRoute("10.0.2.0/24", "10.0.1.9")),
+    mutate: combine(setRelease(1, "25.03.1"), addStaticRoute("10.0.2.0/24", "10.0.1.9")),
     findings: ["IC0206 warning", "IC0618 warning"],
     fix: [
       `az1: ovn-nbctl list Logical_Router_Static_Route ${nbUuid("Logical_Router_Static_Route", "own")}`,
@@ -456,12 +441,10 @@ export const ROUTE_CONFLICT_CASES: readonly CheckCase[] = [
   },
   {
     code: "IC0621",
-    mutate: (fixture) =>
-      addNat("az2.nb", "lr2", "203.0.113.5")(addNat("az1.nb", "lr1", "203.0.113.5")(fixture)),
+    mutate: (fixture) => addSnat(2, "203.0.113.5")(addSnat(1, "203.0.113.5")(fixture)),
     findings: ["IC0621 note"],
     fix: [],
-    nearMiss: (fixture) =>
-      addNat("az2.nb", "lr2", "203.0.113.6")(addNat("az1.nb", "lr1", "203.0.113.5")(fixture)),
+    nearMiss: (fixture) => addSnat(2, "203.0.113.6")(addSnat(1, "203.0.113.5")(fixture)),
   },
   {
     code: "IC0622",

@@ -1,10 +1,16 @@
 /** Cases for the route and filter checks. */
 
+import type { DeploymentFixture, Row } from "#test/harness/analysis/deployment-fixture";
+import {
+  addOwnRoute,
+  addRoutes,
+  forgetRoutes,
+  setZoneOptions,
+} from "#test/harness/analysis/fixture-mutations";
 import { labelToUuid } from "#test/harness/memory/fixture-database";
 import { setRoutes } from "../../reachability/fixtures.ts";
-import type { DeploymentFixture } from "../deployment-fixture.ts";
 import type { CheckCase } from "./mutations.ts";
-import { forgetRoutes, nbUuid, setPortOptions, setZoneOptions } from "./mutations.ts";
+import { nbUuid, setPortOptions } from "./mutations.ts";
 
 /** Adds a route advertised by az2. */
 const advertise =
@@ -20,15 +26,11 @@ const advertise =
       ...more,
     });
 
-const addRoute = (fixture: DeploymentFixture, route: object) =>
-  fixture
-    .add("az1.nb", "Logical_Router_Static_Route", { _uuid: "own", ...route })
-    .set("az1.nb", "Logical_Router", "lr1", { static_routes: ["10.0.2.1/24", "own"] });
+const addRoute = (fixture: DeploymentFixture, row: Row) => addRoutes(1, { _uuid: "own", ...row })(fixture);
 
 const OWN_ROUTE = { ip_prefix: "0.0.0.0/0", nexthop: "10.0.1.9" };
 
-const addStaticRoute = (prefix: string) => (fixture: DeploymentFixture) =>
-  addRoute(fixture, { ip_prefix: prefix, nexthop: "10.0.1.9" });
+const addStaticRoute = (prefix: string) => addOwnRoute(prefix, "10.0.1.9");
 
 /** Adds a learned route to az1. */
 const addLearnedRoute = (prefix: string, origin: string) => (fixture: DeploymentFixture) =>
@@ -80,39 +82,39 @@ export const ROUTE_CASES: readonly CheckCase[] = [
   },
   {
     code: "IC0504",
-    mutate: setZoneOptions({ "ic-route-denylist": "192.168.0.0/16" }),
+    mutate: setZoneOptions(1, { "ic-route-denylist": "192.168.0.0/16" }),
     findings: ["IC0504 note"],
     fix: ["az1: ovn-nbctl list NB_Global .", "ic: ovn-icctl route explain 192.168.0.0/16"],
-    nearMiss: setZoneOptions({ "ic-route-denylist": "10.0.0.0/8" }),
+    nearMiss: setZoneOptions(1, { "ic-route-denylist": "10.0.0.0/8" }),
     nearMissFindings: ["IC0701 error", "IC0703 error"],
   },
   {
     code: "IC0511",
     mutate: (fixture) =>
-      setZoneOptions({ "ic-route-denylist": "10.9.0.0/16" })(fixture.runOvnController("az1", "23.03.1")),
+      setZoneOptions(1, { "ic-route-denylist": "10.9.0.0/16" })(fixture.runOvnController("az1", "23.03.1")),
     findings: ["IC0220 note", "IC0511 warning"],
     fix: ["az1: ovn-nbctl list NB_Global .", "ic: ovn-icctl route explain PREFIX ?"],
     nearMiss: (fixture) =>
-      setZoneOptions({ "ic-route-denylist": "10.9.0.0/16" })(fixture.runOvnController("az1", "24.09.0")),
+      setZoneOptions(1, { "ic-route-denylist": "10.9.0.0/16" })(fixture.runOvnController("az1", "24.09.0")),
     nearMissFindings: ["IC0504 note"],
   },
   {
     code: "IC0505",
-    mutate: setZoneOptions({
+    mutate: setZoneOptions(1, {
       "ic-route-denylist": "10.0.0.0/8",
       "ic-route-blacklist": "10.0.0.0/8, 10.9.0.0/16",
     }),
     findings: ["IC0505 warning", "IC0701 error", "IC0703 error"],
     fix: ["az1: ovn-nbctl list NB_Global .", "ic: ovn-icctl route explain PREFIX ?"],
-    nearMiss: setZoneOptions({ "ic-route-denylist": "", "ic-route-blacklist": "10.9.0.0/16" }),
+    nearMiss: setZoneOptions(1, { "ic-route-denylist": "", "ic-route-blacklist": "10.9.0.0/16" }),
     nearMissFindings: ["IC0504 note"],
   },
   {
     code: "IC0506",
-    mutate: setZoneOptions({ "ic-max-routes": "many" }),
+    mutate: setZoneOptions(1, { "ic-max-routes": "many" }),
     findings: ["IC0506 warning"],
     fix: ["az1: ovn-nbctl list NB_Global .", "ic: ovn-icctl route explain PREFIX ?"],
-    nearMiss: setZoneOptions({ "ic-max-routes": "1000" }),
+    nearMiss: setZoneOptions(1, { "ic-max-routes": "1000" }),
   },
   {
     code: "IC0506",
@@ -139,14 +141,14 @@ export const ROUTE_CASES: readonly CheckCase[] = [
   {
     code: "IC0508",
     mutate: (fixture) =>
-      setZoneOptions({ "ic-route-denylist": "10.0.2.0/23,172.16.0.0/12" })(
+      setZoneOptions(1, { "ic-route-denylist": "10.0.2.0/23,172.16.0.0/12" })(
         fixture
           .drop("az1.nb", "Logical_Router_Static_Route")
           .set("az1.nb", "Logical_Router", "lr1", { static_routes: [] }),
       ),
     findings: ["IC0508 warning"],
     fix: ["az1: ovn-nbctl list NB_Global .", "ic: ovn-icctl route explain 10.0.2.0/24"],
-    nearMiss: setZoneOptions({ "ic-route-denylist": "10.0.2.0/23,172.16.0.0/12" }),
+    nearMiss: setZoneOptions(1, { "ic-route-denylist": "10.0.2.0/23,172.16.0.0/12" }),
     nearMissFindings: ["IC0701 error"],
   },
   {
@@ -180,17 +182,17 @@ export const ROUTE_CASES: readonly CheckCase[] = [
   },
   {
     code: "IC0506",
-    mutate: setZoneOptions({ ic_route_learn: "true" }),
+    mutate: setZoneOptions(1, { ic_route_learn: "true" }),
     findings: ["IC0506 warning"],
     fix: ["az1: ovn-nbctl list NB_Global .", "ic: ovn-icctl route explain PREFIX ?"],
-    nearMiss: setZoneOptions({ ic_other: "true" }),
+    nearMiss: setZoneOptions(1, { ic_other: "true" }),
   },
   {
     code: "IC0506",
-    mutate: setZoneOptions({ "ic-route-adv": "ture" }),
+    mutate: setZoneOptions(1, { "ic-route-adv": "ture" }),
     findings: ["IC0506 warning", "IC0601 note", "IC0703 error"],
     fix: ["az1: ovn-nbctl set NB_Global . options:ic-route-adv=true ?"],
-    nearMiss: setZoneOptions({ "ic-route-adv": "No" }),
+    nearMiss: setZoneOptions(1, { "ic-route-adv": "No" }),
     nearMissFindings: ["IC0601 note", "IC0703 error"],
   },
   {
@@ -202,17 +204,17 @@ export const ROUTE_CASES: readonly CheckCase[] = [
   },
   {
     code: "IC0601",
-    mutate: setZoneOptions({ "ic-route-adv": "no" }),
+    mutate: setZoneOptions(1, { "ic-route-adv": "no" }),
     findings: ["IC0601 note", "IC0703 error"],
     fix: ["az1: ovn-nbctl set NB_Global . options:ic-route-adv=true ?"],
-    nearMiss: setZoneOptions({ "ic-route-adv": "TRUE" }),
+    nearMiss: setZoneOptions(1, { "ic-route-adv": "TRUE" }),
   },
   {
     code: "IC0601",
-    mutate: setZoneOptions({ "ic-route-learn": undefined }),
+    mutate: setZoneOptions(1, { "ic-route-learn": undefined }),
     findings: ["IC0601 note", "IC0701 error"],
     fix: ["az1: ovn-nbctl set NB_Global . options:ic-route-learn=true ?"],
-    nearMiss: setZoneOptions({ "ic-route-learn": "True" }),
+    nearMiss: setZoneOptions(1, { "ic-route-learn": "True" }),
   },
   {
     code: "IC0601",
@@ -220,7 +222,7 @@ export const ROUTE_CASES: readonly CheckCase[] = [
     findings: ["IC0601 note", "IC0703 error"],
     fix: ["az1: ovn-nbctl list NB_Global .", "ic: ovn-icctl route explain 0.0.0.0/0"],
     nearMiss: (fixture) =>
-      setZoneOptions({ "ic-route-learn-default": "true" })(advertise("0.0.0.0/0")(fixture)),
+      setZoneOptions(1, { "ic-route-learn-default": "true" })(advertise("0.0.0.0/0")(fixture)),
     nearMissFindings: ["IC0206 warning", "IC0703 error"],
   },
   {
@@ -233,10 +235,10 @@ export const ROUTE_CASES: readonly CheckCase[] = [
   },
   {
     code: "IC0656",
-    mutate: (fixture) => forgetRoutes(setZoneOptions({ "ic-route-learn": undefined })(fixture)),
+    mutate: (fixture) => forgetRoutes(setZoneOptions(1, { "ic-route-learn": undefined })(fixture)),
     findings: ["IC0601 warning", "IC0656 error"],
     fix: ["az1: ovn-nbctl set NB_Global . options:ic-route-learn=true ?"],
-    nearMiss: (fixture) => forgetRoutes(setZoneOptions({ "ic-route-denylist": "10.0.2.0/24" })(fixture)),
+    nearMiss: (fixture) => forgetRoutes(setZoneOptions(1, { "ic-route-denylist": "10.0.2.0/24" })(fixture)),
     nearMissFindings: ["IC0508 warning"],
   },
   {
@@ -266,7 +268,7 @@ export const ROUTE_CASES: readonly CheckCase[] = [
   },
   {
     code: "IC0606",
-    mutate: (fixture) => addStaticRoute("10.0.2.0/24")(setZoneOptions({ "ic-strict": "true" })(fixture)),
+    mutate: (fixture) => addStaticRoute("10.0.2.0/24")(setZoneOptions(1, { "ic-strict": "true" })(fixture)),
     findings: ["IC0206 warning", "IC0606 note", "IC0701 error"],
     fix: [
       `az1: ovn-nbctl list Logical_Router_Static_Route ${nbUuid("Logical_Router_Static_Route", "own")}`,
@@ -349,14 +351,14 @@ export const ROUTE_CASES: readonly CheckCase[] = [
       addLearnedRoute(
         "10.0.2.0/24",
         "connected",
-      )(setZoneOptions({ northd_internal_version: "25.03.1-20.37.0-80.1" })(fixture)),
+      )(setZoneOptions(1, { northd_internal_version: "25.03.1-20.37.0-80.1" })(fixture)),
     findings: ["IC0611 note", "IC0703 error"],
     fix: [],
     nearMiss: (fixture) =>
       addLearnedRoute(
         "10.0.2.0/24",
         "connected",
-      )(setZoneOptions({ northd_internal_version: "24.09.2-20.37.0-80.1" })(fixture)),
+      )(setZoneOptions(1, { northd_internal_version: "24.09.2-20.37.0-80.1" })(fixture)),
     nearMissFindings: ["IC0703 error"],
   },
 ];

@@ -1,15 +1,16 @@
 /** Cases for the stale-row and tunnel key checks. */
 
+import type { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
+import { setZoneOptions } from "#test/harness/analysis/fixture-mutations";
 import { labelToUuid } from "#test/harness/memory/fixture-database";
-import type { DeploymentFixture } from "../deployment-fixture.ts";
 import type { CheckCase } from "./mutations.ts";
-import { addOtherTenantPort, nbUuid, noChange, setZoneOptions } from "./mutations.ts";
+import { addOtherTenantPort, nbUuid, noChange } from "./mutations.ts";
 
 /**
  * Sets `ic-vxlan_mode` on the transit switch, and sets ovn-northd's tunnel key limit (`max_tunid`) to `keys`.
  */
 const vxlanMode = (keys: string) => (fixture: DeploymentFixture) =>
-  setZoneOptions({ max_tunid: keys })(
+  setZoneOptions(1, { max_tunid: keys })(
     fixture.set("az1.nb", "Logical_Switch", "ts1", { other_config: { "ic-vxlan_mode": "false" } }),
   );
 
@@ -55,7 +56,7 @@ const addSwitchWithKey = (key: number) => (fixture: DeploymentFixture) => {
   return fixture;
 };
 
-const denyIpv6 = setZoneOptions({ "ic-route-blacklist": "fd00:9::/64" });
+const denyIpv6 = setZoneOptions(1, { "ic-route-blacklist": "fd00:9::/64" });
 
 export const STALE_ROW_CASES: readonly CheckCase[] = [
   {
@@ -250,10 +251,10 @@ export const STALE_ROW_CASES: readonly CheckCase[] = [
   },
   {
     code: "IC0802",
-    mutate: setZoneOptions({ max_tunid: "2" }),
+    mutate: setZoneOptions(1, { max_tunid: "2" }),
     findings: ["IC0802 warning"],
     fix: [],
-    nearMiss: setZoneOptions({ max_tunid: "3" }),
+    nearMiss: setZoneOptions(1, { max_tunid: "3" }),
   },
   {
     code: "IC0804",

@@ -1,6 +1,14 @@
 /** Test cases for configurations that look complete but lose traffic or fail to filter it. */
 
-import type { DeploymentFixture } from "../deployment-fixture.ts";
+import type { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
+import {
+  addAcls,
+  addPolicies,
+  addQos,
+  addRoutes,
+  combine,
+  route,
+} from "#test/harness/analysis/fixture-mutations";
 import type { CheckCase } from "./mutations.ts";
 import { nbUuid, noChange } from "./mutations.ts";
 
@@ -40,32 +48,24 @@ export const failOver = (fixture: DeploymentFixture) =>
     .add("az1.sb", "Chassis", { name: "gw1b", encaps: ["gw1b"], other_config: { "is-interconn": "true" } })
     .set("az1.sb", "Port_Binding", "cr-lr1-ts1", { chassis: "gw1b" });
 
-const addPeerRoute = (prefix: string, nexthop: string) => (fixture: DeploymentFixture) =>
-  addTransitSnat({})(fixture)
-    .add("az2.nb", "Logical_Router_Static_Route", { _uuid: "back", ip_prefix: prefix, nexthop })
-    .set("az2.nb", "Logical_Router", "lr2", { static_routes: ["10.0.1.1/24", "back"] });
+const addPeerRoute = (prefix: string, nexthop: string) =>
+  combine(addTransitSnat({}), addRoutes(2, route(prefix, nexthop, { _uuid: "back" })));
 
 /** Reroutes the replies with a policy that uses the deprecated `nexthop` column. */
-const addPeerPolicy = (nexthop: string) => (fixture: DeploymentFixture) =>
-  addTransitSnat({})(fixture)
-    .add("az2.nb", "Logical_Router_Policy", {
+const addPeerPolicy = (nexthop: string) =>
+  combine(
+    addTransitSnat({}),
+    addPolicies(2, {
       _uuid: "back",
       priority: 10,
       match: "ip4.dst == 198.51.100.1",
       action: "reroute",
       nexthop,
-    })
-    .set("az2.nb", "Logical_Router", "lr2", { policies: ["back"] });
+    }),
+  );
 
-const addAcl = (direction: string, match: string) => (fixture: DeploymentFixture) =>
-  fixture
-    .add("az1.nb", "ACL", { _uuid: "acl", direction, match, action: "drop", priority: 1000 })
-    .set("az1.nb", "Logical_Switch", "ts1", { acls: ["acl"] });
-
-const addQos = (direction: string, match: string) => (fixture: DeploymentFixture) =>
-  fixture
-    .add("az1.nb", "QoS", { _uuid: "qos", direction, match })
-    .set("az1.nb", "Logical_Switch", "ts1", { qos_rules: ["qos"] });
+const addAcl = (direction: string, match: string) =>
+  addAcls(1, "ts1", { _uuid: "acl", direction, match, action: "drop", priority: 1000 });
 
 const addGroupAcl = (port: string) => (fixture: DeploymentFixture) =>
   fixture
@@ -147,17 +147,17 @@ export const TRAFFIC_LOSS_CASES: readonly CheckCase[] = [
   },
   {
     code: "IC0305",
-    mutate: addQos("to-lport", 'outport == "ts1-az2"'),
+    mutate: addQos(1, "ts1", { _uuid: "qos", direction: "to-lport", match: 'outport == "ts1-az2"' }),
     findings: ["IC0305 warning"],
     fix: [],
-    nearMiss: addQos("to-lport", 'inport == "ts1-az2"'),
+    nearMiss: addQos(1, "ts1", { _uuid: "qos", direction: "to-lport", match: 'inport == "ts1-az2"' }),
   },
   {
     code: "IC0305",
-    mutate: addQos("from-lport", 'outport == "ts1-az2"'),
+    mutate: addQos(1, "ts1", { _uuid: "qos", direction: "from-lport", match: 'outport == "ts1-az2"' }),
     findings: ["IC0305 warning"],
     fix: [],
-    nearMiss: addQos("from-lport", 'inport == "ts1-az1"'),
+    nearMiss: addQos(1, "ts1", { _uuid: "qos", direction: "from-lport", match: 'inport == "ts1-az1"' }),
   },
   {
     code: "IC0305",

@@ -2,9 +2,10 @@
 
 import type { RecordedTunnel, TunnelCause, TunnelRecord } from "#core/model/gateways/tunnel-record";
 import { formatTunnelRecord, TUNNEL_RECORD_KEY } from "#core/model/gateways/tunnel-record";
-import { DUMP_TIME } from "../deployment-fixture.ts";
+import { DUMP_TIME } from "#test/harness/analysis/deployment-fixture";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import { getTenantNames } from "../tenant-fixture.ts";
-import type { CheckCase, FixtureMutation } from "./mutations.ts";
+import type { CheckCase } from "./mutations.ts";
 
 export const NOW = Date.parse(DUMP_TIME);
 

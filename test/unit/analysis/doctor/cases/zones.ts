@@ -1,10 +1,11 @@
 /** Cases for the gateway and zone checks. */
 
+import type { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
+import { STOPPED, UNRESPONSIVE, WORKING } from "#test/harness/analysis/deployment-fixture";
+import { setZoneOptions } from "#test/harness/analysis/fixture-mutations";
 import { labelToUuid } from "#test/harness/memory/fixture-database";
-import type { DeploymentFixture } from "../deployment-fixture.ts";
-import { STOPPED, UNRESPONSIVE, WORKING } from "../deployment-fixture.ts";
 import type { CheckCase } from "./mutations.ts";
-import { nbUuid, noChange, setZoneOptions } from "./mutations.ts";
+import { nbUuid, noChange } from "./mutations.ts";
 
 /** Adds a load balancer backend that another zone monitors. */
 const addServiceMonitor = (zone: string) => (fixture: DeploymentFixture) =>
@@ -185,10 +186,10 @@ export const ZONE_CASES: readonly CheckCase[] = [
   },
   {
     code: "IC0106",
-    mutate: setZoneOptions({ "ic-encap-filter": "10.1.0.0/16" }),
+    mutate: setZoneOptions(1, { "ic-encap-filter": "10.1.0.0/16" }),
     findings: ["IC0106 note"],
     fix: ["az1: ovn-nbctl list NB_Global .", "ic: ovn-icctl trace SOURCE DESTINATION ?"],
-    nearMiss: setZoneOptions({ "ic-encap-filter": "10.255.0.0/16" }),
+    nearMiss: setZoneOptions(1, { "ic-encap-filter": "10.255.0.0/16" }),
   },
   {
     code: "IC0107",

@@ -6,7 +6,7 @@ import type { DatabaseEndpoint } from "#core/connection/endpoints";
 import { getDefaultRemote } from "#core/util/default-remotes";
 import { formatCommandLine } from "#core/util/printable";
 import { DeploymentState } from "#deployment/state/deployment-state";
-import { DeploymentFixture } from "#test/unit/analysis/doctor/deployment-fixture";
+import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 
 const SOCKET = getDefaultRemote("nb", {});
 const TLS = { privateKey: "/k.pem", certificate: "/c.pem", caCert: "/ca.pem" };

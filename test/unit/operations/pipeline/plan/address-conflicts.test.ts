@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { planChange } from "#operations/pipeline/index";
-import { DeploymentFixture } from "#test/unit/analysis/doctor/deployment-fixture";
+import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 import { listEditsBetween } from "../state-edits.ts";
 
 async function planCodes(from: DeploymentFixture, to: DeploymentFixture) {

@@ -3,19 +3,19 @@ import {
   findAttachmentWarnings,
   findDownTunnelWarnings,
 } from "#operations/pipeline/plan/attachment-warnings";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import { down, record, up } from "#test/unit/analysis/doctor/cases/tunnels";
-import type { Mutation } from "#test/unit/deployment/gateway-mutations";
 import { addChassis, assign, bind } from "#test/unit/deployment/gateway-mutations";
 import { buildState, formatProblems } from "../fixture-states.ts";
 
-const detach: Mutation = (fixture) =>
+const detach: FixtureMutation = (fixture) =>
   fixture
     .drop("ic.sb", "Port_Binding", "ts1-az1")
     .drop("az1.nb", "Logical_Switch_Port", "ts1-az1")
     .set("az1.nb", "Logical_Switch", "ts1", { ports: ["ts1-az2"] });
-const useNeutron: Mutation = (fixture) =>
+const useNeutron: FixtureMutation = (fixture) =>
   fixture.set("az1.nb", "Logical_Router", "lr1", { external_ids: { "neutron:router_name": "web" } });
-const renamePort: Mutation = (fixture) =>
+const renamePort: FixtureMutation = (fixture) =>
   fixture
     .set("az1.nb", "Logical_Router_Port", "lr1-ts1", { _uuid: "lr1-ts1", name: "lrp-ic" })
     .set("az1.nb", "Logical_Switch_Port", "ts1-az1", { options: { "router-port": "lrp-ic" } });
@@ -24,7 +24,7 @@ const neutronWarning = (effect: string) =>
 const GW3 = addChassis("gw3", "registered");
 const [SINGLE, PAIR] = [assign("gw1"), assign("gw1", "gw3")];
 
-test.each<[string, Mutation[], Mutation[], unknown[]]>([
+test.each<[string, FixtureMutation[], FixtureMutation[], unknown[]]>([
   [
     "attaching a Neutron router",
     [useNeutron, detach],

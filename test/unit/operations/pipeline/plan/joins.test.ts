@@ -8,7 +8,7 @@ import { planChange } from "#operations/pipeline/index";
 import { isWaived, selectOverride } from "#operations/pipeline/plan/waivers";
 import { SimulatedDeployment } from "#operations/pipeline/simulate/simulated-deployment";
 import { setZoneDrained } from "#operations/pipeline/simulate/zone-drain";
-import { DeploymentFixture } from "#test/unit/analysis/doctor/deployment-fixture";
+import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 
 type Options = Readonly<Record<string, string>>;
 type Edit = DatabaseEdit<"nb">;

@@ -10,9 +10,9 @@ import { setGatewayDrained } from "#operations/gateway/gateway-drain";
 import { planChange } from "#operations/pipeline/index";
 import { SimulatedDeployment } from "#operations/pipeline/simulate/simulated-deployment";
 import { setZoneDrained } from "#operations/pipeline/simulate/zone-drain";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import { addPolicy } from "#test/unit/analysis/reachability/fixtures";
 import { createDeploymentWithVms } from "#test/unit/analysis/trace/fixtures";
-import type { Mutation } from "#test/unit/deployment/gateway-mutations";
 import { addChassis, assign, setEncapType } from "#test/unit/deployment/gateway-mutations";
 import { listEditsBetween } from "../state-edits.ts";
 
@@ -38,7 +38,7 @@ const ATTACH = editAz1((txn) => {
 });
 
 /** Also removes the datapath of the transit switch from az1, so that the simulation must assign its key. */
-const detach: Mutation = (fixture) => {
+const detach: FixtureMutation = (fixture) => {
   for (const zone of ["az1", "az2"] as const)
     fixture
       .drop(`${zone}.nb`, "Logical_Switch_Port", "ts1-az1")
@@ -50,10 +50,10 @@ const detach: Mutation = (fixture) => {
     .drop("az1.sb", "Datapath_Binding", "ts1");
 };
 
-const unbindAz2: Mutation = (fixture) =>
+const unbindAz2: FixtureMutation = (fixture) =>
   fixture.set("az2.sb", "Port_Binding", "cr-lr2-ts1", { chassis: null });
 
-function buildDeployment(...mutations: Mutation[]): DeploymentState {
+function buildDeployment(...mutations: FixtureMutation[]): DeploymentState {
   const fixture = createDeploymentWithVms().drop("az1.nb", "Gateway_Chassis");
   for (const mutate of [addChassis("gw3", "registered"), assign("gw1", "gw3"), ...mutations]) mutate(fixture);
   return new DeploymentState(fixture.dumps);
@@ -61,7 +61,7 @@ function buildDeployment(...mutations: Mutation[]): DeploymentState {
 
 const VXLAN_STANDBY = setEncapType("gw3", "vxlan");
 
-test.each<[string, boolean, DatabaseEdit<"nb">, Mutation[]]>([
+test.each<[string, boolean, DatabaseEdit<"nb">, FixtureMutation[]]>([
   ["a drain onto an equivalent gateway", false, DRAIN_GATEWAY, []],
   ["a drain onto another encapsulation", true, DRAIN_GATEWAY, [VXLAN_STANDBY]],
   ["a drain while the paths are already broken", false, DRAIN_GATEWAY, [unbindAz2]],
@@ -87,7 +87,7 @@ const DETACH = editAz1((txn) => {
   }
 });
 
-test.each<[string, string | null, DatabaseEdit<"nb">, Mutation[]]>([
+test.each<[string, string | null, DatabaseEdit<"nb">, FixtureMutation[]]>([
   ["a drain onto an equivalent gateway", null, DRAIN_GATEWAY, []],
   ["the drain of a zone", null, DRAIN_ZONE, []],
   ["a drain onto another encapsulation", "the change causes IC0650", DRAIN_GATEWAY, [VXLAN_STANDBY]],
@@ -97,7 +97,7 @@ test.each<[string, string | null, DatabaseEdit<"nb">, Mutation[]]>([
   expect(plan.predictedFailure).toBe(predictedFailure);
 });
 
-const addSnat: Mutation = (fixture) =>
+const addSnat: FixtureMutation = (fixture) =>
   fixture
     .add("az1.nb", "NAT", {
       _uuid: "snat",
@@ -107,10 +107,10 @@ const addSnat: Mutation = (fixture) =>
     })
     .set("az1.nb", "Logical_Router", "lr1", { nat: ["snat"] });
 
-const divertHalf: Mutation = (fixture) =>
+const divertHalf: FixtureMutation = (fixture) =>
   addPolicy(fixture, { match: "ip4.dst == 10.0.2.128/25", action: "reroute", nexthops: ["10.0.1.99"] });
 
-async function planAttachment(...mutations: Mutation[]) {
+async function planAttachment(...mutations: FixtureMutation[]) {
   const { errors, warnings } = await planChange(buildDeployment(detach, ...mutations), { edits: [ATTACH] });
   return { waivers: errors.map(({ waiver }) => waiver), warnings: warnings.map(({ text }) => text) };
 }
@@ -131,7 +131,7 @@ test.each([
   expect(warnings).toContainEqual(expect.stringContaining("would be broken"));
 });
 
-test.each<[string, boolean, Mutation]>([
+test.each<[string, boolean, FixtureMutation]>([
   ["a policy of one of its routers", true, divertHalf],
   [
     "an option of a zone",
@@ -152,12 +152,12 @@ test.each<[string, boolean, Mutation]>([
   expect(analyzeReachability(after).groups.length > 0).toBe(isTraced);
 });
 
-const addUnknownPolicy: Mutation = (fixture) => addPolicy(fixture, { match: "ip4", action: "jump" });
+const addUnknownPolicy: FixtureMutation = (fixture) => addPolicy(fixture, { match: "ip4", action: "jump" });
 const ADD_LABEL = editAz1((txn) => {
   for (const { _uuid } of txn.rows("NB_Global")) txn.setKey("NB_Global", _uuid, "external_ids", "label", "a");
 });
 
-test.each<[string, DatabaseEdit<"nb">, Mutation[], string[]]>([
+test.each<[string, DatabaseEdit<"nb">, FixtureMutation[], string[]]>([
   ["the drain of a gateway", DRAIN_GATEWAY, [], ["moved"]],
   ["the drain of a zone", DRAIN_ZONE, [], ["lost"]],
   ["an attachment", ATTACH, [detach], ["gained"]],
@@ -167,7 +167,7 @@ test.each<[string, DatabaseEdit<"nb">, Mutation[], string[]]>([
   expect(paths.map(({ effect }) => effect)).toEqual(effects);
 });
 
-test.each<[string, DatabaseEdit<"nb">, Mutation[]]>([
+test.each<[string, DatabaseEdit<"nb">, FixtureMutation[]]>([
   ["the drain of a gateway", DRAIN_GATEWAY, []],
   ["an attachment", ATTACH, [detach]],
 ])("the plan for %s evaluates each pair of routers once", async (_, edit, mutations) => {

@@ -10,14 +10,15 @@ import { listDetachments, planLeftoverRouteRemoval } from "#operations/pipeline/
 import { buildReturnEdits, listPortMoves } from "#operations/pipeline/plan/port-moves";
 import type { Probed } from "#operations/pipeline/plan/probe-components";
 import { describeFault } from "#operations/pipeline/plan/probe-components";
+import { STOPPED } from "#test/harness/analysis/deployment-fixture";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
+import { runOvn } from "#test/harness/analysis/fixture-mutations";
 import { fixtureUuid } from "#test/harness/memory/memory-zone";
-import { STOPPED } from "#test/unit/analysis/doctor/deployment-fixture";
 import { createDeploymentWithVms } from "#test/unit/analysis/trace/fixtures";
-import type { Mutation } from "#test/unit/deployment/gateway-mutations";
 import { addChassis, assign } from "#test/unit/deployment/gateway-mutations";
 
 /** Builds a deployment in which az1's port is assigned to gw1, and gw3 is a spare gateway. */
-function buildDeployment(...mutations: Mutation[]): DeploymentState {
+function buildDeployment(...mutations: FixtureMutation[]): DeploymentState {
   const fixture = createDeploymentWithVms().drop("az1.nb", "Gateway_Chassis");
   for (const mutate of [addChassis("gw3", "registered"), assign("gw1"), ...mutations]) mutate(fixture);
   return new DeploymentState(fixture.dumps);
@@ -81,7 +82,8 @@ test.each([
   },
 );
 
-const addTransitRouter: Mutation = (fixture) => fixture.add("ic.nb", "Transit_Router", { name: "tr1" });
+const addTransitRouter: FixtureMutation = (fixture) =>
+  fixture.add("ic.nb", "Transit_Router", { name: "tr1" });
 const DELETE_TR1 = editIcNb((txn) =>
   txn.delete("Transit_Router", fixtureUuid("icNb", "Transit_Router", "tr1")),
 );
@@ -296,16 +298,12 @@ test("a detachment is derived from the port that a change removes from IC-SB", a
   ]);
 });
 
-const runOvn =
-  (release: string): Mutation =>
-  (fixture) =>
-    fixture.runOvnController("az1", release);
-const unregister: Mutation = (fixture) => fixture.drop("ic.sb", "Port_Binding", "ts1-az1");
-const withdraw: Mutation = (fixture) => fixture.drop("ic.sb", "Route", "az2");
-const unregisterAz2: Mutation = (fixture) => fixture.drop("ic.sb", "Port_Binding", "ts1-az2");
+const unregister: FixtureMutation = (fixture) => fixture.drop("ic.sb", "Port_Binding", "ts1-az1");
+const withdraw: FixtureMutation = (fixture) => fixture.drop("ic.sb", "Route", "az2");
+const unregisterAz2: FixtureMutation = (fixture) => fixture.drop("ic.sb", "Port_Binding", "ts1-az2");
 const OLD = runOvn("23.03.1");
 
-test.each<[string, Mutation[], Partial<Detachment>, { learned: number; advertised: number }]>([
+test.each<[string, FixtureMutation[], Partial<Detachment>, { learned: number; advertised: number }]>([
   ["this project's controller", [unregister], {}, { learned: 0, advertised: 0 }],
   ["OVN 23.03", [OLD, unregister], {}, { learned: 1, advertised: 1 }],
   ["OVN 26.09", [runOvn("26.09.0"), unregister], { router: "lr1" }, { learned: 1, advertised: 0 }],
@@ -352,7 +350,7 @@ test.each<[string, Mutation[], Partial<Detachment>, { learned: number; advertise
   }).toEqual(expected);
 });
 
-test.each<[string, Mutation[]]>([
+test.each<[string, FixtureMutation[]]>([
   ["is registered", []],
   ["is not registered yet", [unregister]],
 ])("a router keeps its routes while its port on the switch %s", (_, mutations) => {

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { InvolvedComponent } from "#operations/pipeline/plan/change";
 import { ComponentProbe, describeComponent } from "#operations/pipeline/plan/probe-components";
-import { STOPPED, UNRESPONSIVE } from "#test/unit/analysis/doctor/deployment-fixture";
+import { STOPPED, UNRESPONSIVE } from "#test/harness/analysis/deployment-fixture";
 import type { LivenessScript } from "../../liveness-results.ts";
 import { FROM_CRON, IMPAIRED, UNKNOWN, withGateway } from "../../liveness-results.ts";
 import { buildState } from "../fixture-states.ts";

@@ -3,26 +3,18 @@ import { expect, test } from "vitest";
 import { zoneCutOff } from "#analysis/doctor/checks/registry";
 import { getCheck } from "#analysis/doctor/index";
 import { diagnoseDeployment } from "#analysis/status/diagnose-deployment";
-import { DeploymentState } from "#deployment/state/deployment-state";
 import { planChange } from "#operations/pipeline/index";
 import { SimulatedDeployment } from "#operations/pipeline/simulate/simulated-deployment";
+import { buildDeployment } from "#test/harness/analysis/fixture-mutations";
 import { CASES } from "#test/unit/analysis/doctor/cases/all";
-import type { FixtureMutation } from "#test/unit/analysis/doctor/cases/mutations";
-import { DeploymentFixture } from "#test/unit/analysis/doctor/deployment-fixture";
 import { listEditsBetween } from "../state-edits.ts";
 
-function buildState(mutate?: FixtureMutation): DeploymentState {
-  const fixture = new DeploymentFixture();
-  mutate?.(fixture);
-  return new DeploymentState(fixture.dumps);
-}
-
-const HEALTHY = buildState();
+const HEALTHY = buildDeployment();
 
 /** The cases that change rows. The others consist of a stopped process or of the state of a server. */
 const EDIT_CASES = CASES.map(({ code, mutate }) => ({
   code,
-  edits: listEditsBetween(HEALTHY, buildState(mutate)),
+  edits: listEditsBetween(HEALTHY, buildDeployment(mutate)),
 })).filter(({ edits }) => edits.length > 0);
 
 test.each(EDIT_CASES)(

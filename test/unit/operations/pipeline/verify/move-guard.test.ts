@@ -11,8 +11,8 @@ import { MoveGuard } from "#operations/pipeline/verify/move-guard";
 import type { VerificationFacts } from "#operations/pipeline/verify/results";
 import { NOTHING_COMPARED } from "#operations/pipeline/verify/results";
 import { verifyChange } from "#operations/pipeline/verify/verify-change";
-import { STOPPED, UNRESPONSIVE } from "#test/unit/analysis/doctor/deployment-fixture";
-import type { Mutation } from "#test/unit/deployment/gateway-mutations";
+import { STOPPED, UNRESPONSIVE } from "#test/harness/analysis/deployment-fixture";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import { addChassis, assign, bind, publish } from "#test/unit/deployment/gateway-mutations";
 import type { LivenessScript } from "../../liveness-results.ts";
 import { FROM_CRON, UNKNOWN, withGateway } from "../../liveness-results.ts";
@@ -22,17 +22,19 @@ import { buildFault, ScriptedSession } from "../scripted-session.ts";
 import { listEditsBetween } from "../state-edits.ts";
 
 const PEER: ZoneAccess = { az2: "peer" };
-const build = (mutations: Mutation[] = [], access: ZoneAccess = {}) =>
+const build = (mutations: FixtureMutation[] = [], access: ZoneAccess = {}) =>
   buildState([addChassis("gw3", "registered"), assign("gw1", "gw3"), ...mutations], access);
-const preferGw3: Mutation = (fixture) => fixture.set("az1.nb", "Gateway_Chassis", "gw3", { priority: 20 });
-const follow: Mutation = (fixture) => fixture.set("az2.sb", "Port_Binding", "ts1-az1", { chassis: "gw3" });
-const addNetwork: Mutation = (fixture) =>
+const preferGw3: FixtureMutation = (fixture) =>
+  fixture.set("az1.nb", "Gateway_Chassis", "gw3", { priority: 20 });
+const follow: FixtureMutation = (fixture) =>
+  fixture.set("az2.sb", "Port_Binding", "ts1-az1", { chassis: "gw3" });
+const addNetwork: FixtureMutation = (fixture) =>
   fixture.set("az1.nb", "Logical_Router_Port", "lr1-ls1", { networks: ["10.0.1.1/24", "10.0.9.1/24"] });
-const removeGw1: Mutation = (fixture) =>
+const removeGw1: FixtureMutation = (fixture) =>
   bind(null)(fixture.drop("az1.sb", "Chassis", "gw1").drop("az1.sb", "Encap", "gw1"));
 const PUBLISHED = [preferGw3, bind("gw3"), publish];
 
-async function planEdits(access: ZoneAccess, changes: Mutation[], setup: Mutation[] = []) {
+async function planEdits(access: ZoneAccess, changes: FixtureMutation[], setup: FixtureMutation[] = []) {
   const before = build(setup, access);
   const edits = listEditsBetween(before, build([...setup, ...changes], access));
   return { before, plan: await planChange(before, { edits }) };
@@ -212,7 +214,8 @@ describe("confirmInPeers", () => {
     notes: [],
   });
   const INCOMPLETE = { lagging: ["az2"], ...unconfirmed("was not tested: the move is not complete") };
-  const unbind: Mutation = (fixture) => fixture.set("ic.sb", "Port_Binding", "ts1-az1", { gateway: "" });
+  const unbind: FixtureMutation = (fixture) =>
+    fixture.set("ic.sb", "Port_Binding", "ts1-az1", { gateway: "" });
 
   test.each<[string, Scenario, object]>([
     ["a peer that responds", { live }, { notes: CONFIRMED, underlayNotes }],

@@ -13,44 +13,46 @@ import {
   listZoneScopes,
   predictRemainingWork,
 } from "#operations/pipeline/verify/remaining-work";
-import type { Mutation } from "#test/unit/deployment/gateway-mutations";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import { addChassis, assign, bind, publish, unbindInAz2 } from "#test/unit/deployment/gateway-mutations";
 import { buildState } from "../fixture-states.ts";
 import { listEditsBetween } from "../state-edits.ts";
 
 const BASE = [addChassis("gw3", "registered"), assign("gw1", "gw3")];
-const build = (...mutations: Mutation[]) => buildState([...BASE, ...mutations]);
+const build = (...mutations: FixtureMutation[]) => buildState([...BASE, ...mutations]);
 
 const setOption =
-  (zone: "az1" | "az2", key: string, value: string): Mutation =>
+  (zone: "az1" | "az2", key: string, value: string): FixtureMutation =>
   (fixture) =>
     fixture.set(`${zone}.nb`, "NB_Global", zone, { options: { [key]: value } });
 const setRouterPort =
-  (name: string, columns: Record<string, unknown>): Mutation =>
+  (name: string, columns: Record<string, unknown>): FixtureMutation =>
   (fixture) =>
     fixture.set("az1.nb", "Logical_Router_Port", name, columns);
 const forgetRoutes =
-  (n: 1 | 2): Mutation =>
+  (n: 1 | 2): FixtureMutation =>
   (fixture) =>
     fixture
       .drop(`az${n}.nb`, "Logical_Router_Static_Route")
       .set(`az${n}.nb`, "Logical_Router", `lr${n}`, { static_routes: [] });
 
 const stopAdvertising = setOption("az1", "ic-route-adv", "false");
-const withdraw: Mutation = (fixture) => fixture.drop("ic.sb", "Route", "az1");
+const withdraw: FixtureMutation = (fixture) => fixture.drop("ic.sb", "Route", "az1");
 const addNetwork = setRouterPort("lr1-ls1", { networks: ["10.0.1.1/24", "10.0.9.1/24"] });
 const changeMac = setRouterPort("lr1-ts1", { mac: "aa:aa:aa:aa:aa:09" });
 const tagRoutes = setRouterPort("lr1-ts1", { options: { "ic-route-tag": "red" } });
-const addSwitch: Mutation = (fixture) => fixture.add("ic.nb", "Transit_Switch", { name: "ts2" });
-const preferGw3: Mutation = (fixture) => fixture.set("az1.nb", "Gateway_Chassis", "gw3", { priority: 20 });
-const follow: Mutation = (fixture) => fixture.set("az2.sb", "Port_Binding", "ts1-az1", { chassis: "gw3" });
+const addSwitch: FixtureMutation = (fixture) => fixture.add("ic.nb", "Transit_Switch", { name: "ts2" });
+const preferGw3: FixtureMutation = (fixture) =>
+  fixture.set("az1.nb", "Gateway_Chassis", "gw3", { priority: 20 });
+const follow: FixtureMutation = (fixture) =>
+  fixture.set("az2.sb", "Port_Binding", "ts1-az1", { chassis: "gw3" });
 
-const deletePort: Mutation = (fixture) =>
+const deletePort: FixtureMutation = (fixture) =>
   fixture
     .drop("az1.nb", "Logical_Switch_Port", "ts1-az1")
     .set("az1.nb", "Logical_Switch", "ts1", { ports: ["ts1-az2"] });
 
-async function predict(change: Mutation, ...setup: Mutation[]): Promise<PredictedOutcome> {
+async function predict(change: FixtureMutation, ...setup: FixtureMutation[]): Promise<PredictedOutcome> {
   const before = build(...setup);
   const { outcome } = await planChange(before, { edits: listEditsBetween(before, build(...setup, change)) });
   assert(outcome !== null);
@@ -75,7 +77,7 @@ const ADVERTISED = "az1: the advertised route 10.0.1.0/24 has not been removed";
 const LEARNED = "az2: the learned route 10.0.1.0/24 has not been removed";
 
 describe("observeOutcome", () => {
-  test.each<[string, Mutation, Mutation[], unknown[], "none" | "traffic" | "port"]>([
+  test.each<[string, FixtureMutation, FixtureMutation[], unknown[], "none" | "traffic" | "port"]>([
     ["a withdrawal", stopAdvertising, [], [ADVERTISED, LEARNED], "traffic"],
     ["a withdrawal that IC-SB shows", stopAdvertising, [withdraw], [LEARNED], "traffic"],
     [
@@ -137,7 +139,7 @@ describe("observeOutcome", () => {
   });
 
   test("a working port that no gateway claims after a move is an error", async () => {
-    const unbind: Mutation = (fixture) =>
+    const unbind: FixtureMutation = (fixture) =>
       fixture
         .set("ic.sb", "Port_Binding", "ts1-az1", { gateway: "" })
         .set("az2.nb", "Logical_Switch_Port", "ts1-az1", { up: false });
@@ -150,13 +152,14 @@ describe("observeOutcome", () => {
   });
 
   test("a zone that still binds a port without a published gateway is not outdated", async () => {
-    const unpublish: Mutation = (fixture) => fixture.set("ic.sb", "Port_Binding", "ts1-az1", { gateway: "" });
+    const unpublish: FixtureMutation = (fixture) =>
+      fixture.set("ic.sb", "Port_Binding", "ts1-az1", { gateway: "" });
     const observed = observe(build(preferGw3, bind(null), unpublish), await predict(preferGw3));
     expect(observed.isPortOutdated).toBe(false);
   });
 
   test("a zone without a port on the switch need not follow a move", async () => {
-    const detachAz2: Mutation = (fixture) =>
+    const detachAz2: FixtureMutation = (fixture) =>
       fixture
         .drop("ic.sb", "Port_Binding", "ts1-az2")
         .drop("az2.nb", "Logical_Switch_Port", "ts1-az2")
@@ -172,7 +175,7 @@ describe("observeOutcome", () => {
   ] as const)(
     "if RBAC restricts %j and a new switch has a key (%s), %j is pending",
     async (zones, hasKey, texts) => {
-      const addKey: Mutation = (fixture) =>
+      const addKey: FixtureMutation = (fixture) =>
         hasKey &&
         fixture.add("ic.sb", "Datapath_Binding", {
           _uuid: "ts2",
@@ -186,7 +189,7 @@ describe("observeOutcome", () => {
   );
 
   test("a new error of a row that the change has not touched is ignored", async () => {
-    const addInvalidOption: Mutation = (fixture) =>
+    const addInvalidOption: FixtureMutation = (fixture) =>
       fixture.set("az2.nb", "Logical_Router", "lr2", { options: { "ic-route-deny-adv": "10.9.0.0/33" } });
     const live = await converge(build(addSwitch, addInvalidOption));
     expect(observe(live, await predict(addSwitch))).toMatchObject({ pending: [], errors: [] });
@@ -221,7 +224,7 @@ describe("revisePrediction", () => {
       ? outcome
       : [...outcome.diff.added.values(), ...outcome.diff.removed.values()].map(({ kind }) => kind).sort();
 
-  test.each<[string, Mutation, Mutation[], unknown]>([
+  test.each<[string, FixtureMutation, FixtureMutation[], unknown]>([
     ["keeps pending additions", addNetwork, [addNetwork], ["advertisement", "learned-route"]],
     ["keeps pending removals", stopAdvertising, [stopAdvertising], ["advertisement", "learned-route"]],
     ["keeps a pending move", preferGw3, [preferGw3], ["gateway", "gateway"]],
@@ -274,7 +277,7 @@ describe("predictRemainingWork", () => {
   const recheck = async (state: DeploymentState, scope: ChangeScope) =>
     observe(state, (await predictRemainingWork(state, { edits: [], scopes: [scope] })).outcome);
 
-  test.each<[string, Mutation[], ChangeScope, unknown[]]>([
+  test.each<[string, FixtureMutation[], ChangeScope, unknown[]]>([
     ["nothing if the zone is in sync", [], { zone: "az1" }, []],
     ["the withdrawal of a zone's routes", [stopAdvertising], { zone: "az1" }, [ADVERTISED, LEARNED]],
     ["no withdrawal in another zone", [stopAdvertising], { zone: "az2" }, []],
@@ -354,7 +357,7 @@ describe("predictRemainingWork", () => {
 
   /** Runs the recheck while ts1-az1 is unclaimed, and az2 also routes `prefix` through a port of az3. */
   const recheckUnclaimed = async (prefix: string) => {
-    const addRouteToAz3: Mutation = (fixture) =>
+    const addRouteToAz3: FixtureMutation = (fixture) =>
       fixture
         .add("ic.sb", "Port_Binding", {
           logical_port: "ts1-other",
@@ -370,7 +373,8 @@ describe("predictRemainingWork", () => {
           nexthop: "169.254.100.9",
         })
         .set("az2.nb", "Logical_Router", "lr2", { static_routes: ["10.0.1.1/24", "static"] });
-    const unpublish: Mutation = (fixture) => fixture.set("ic.sb", "Port_Binding", "ts1-az1", { gateway: "" });
+    const unpublish: FixtureMutation = (fixture) =>
+      fixture.set("ic.sb", "Port_Binding", "ts1-az1", { gateway: "" });
     return recheck(await converge(build(bind(null), unpublish, unbindInAz2, addRouteToAz3)), ROUTER);
   };
 
@@ -409,13 +413,14 @@ describe("predictRemainingWork", () => {
 });
 
 describe("ChangeFootprint", () => {
-  const setRouterOption: Mutation = (fixture) =>
+  const setRouterOption: FixtureMutation = (fixture) =>
     fixture.set("az1.nb", "Logical_Router", "lr1", { options: { a: "b" } });
-  const labelSwitch: Mutation = (fixture) =>
+  const labelSwitch: FixtureMutation = (fixture) =>
     fixture.set("ic.nb", "Transit_Switch", "ts1", { external_ids: { a: "b" } });
-  const measure = async (change: Mutation) => new ChangeFootprint(build(change), await predict(change));
+  const measure = async (change: FixtureMutation) =>
+    new ChangeFootprint(build(change), await predict(change));
 
-  test.each<[string, Mutation, [string, DatabaseName, string, string], boolean]>([
+  test.each<[string, FixtureMutation, [string, DatabaseName, string, string], boolean]>([
     ["a move", preferGw3, ["az2", "sb", "Port_Binding", "ts1-az1"], true],
     ["a move", preferGw3, ["az1", "nb", "Logical_Router_Port", "lr1-ts1"], true],
     ["a move", preferGw3, ["az2", "nb", "Logical_Router_Port", "lr1-ts1"], false],
@@ -430,7 +435,7 @@ describe("ChangeFootprint", () => {
     expect((await measure(change)).includesProblem(finding)).toBe(expected);
   });
 
-  test.each<[string, Mutation, boolean[]]>([
+  test.each<[string, FixtureMutation, boolean[]]>([
     ["an option of lr1", setRouterOption, [true, true, false, false]],
     ["an option of az1", setOption("az1", "a", "b"), [true, false, false, false]],
     ["a route tag", tagRoutes, [true, false, false, false]],

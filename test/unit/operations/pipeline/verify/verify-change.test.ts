@@ -8,8 +8,8 @@ import { planChange, SimulatedDeployment } from "#operations/pipeline/index";
 import type { Probed } from "#operations/pipeline/plan/probe-components";
 import type { ExpectedChange } from "#operations/pipeline/verify/observe-outcome";
 import { verifyChange } from "#operations/pipeline/verify/verify-change";
-import { STOPPED, UNRESPONSIVE } from "#test/unit/analysis/doctor/deployment-fixture";
-import type { Mutation } from "#test/unit/deployment/gateway-mutations";
+import { STOPPED, UNRESPONSIVE } from "#test/harness/analysis/deployment-fixture";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import type { LivenessScript } from "../../liveness-results.ts";
 import { FROM_CRON, IMPAIRED, UNKNOWN } from "../../liveness-results.ts";
 import { buildState, formatProblems } from "../fixture-states.ts";
@@ -17,7 +17,7 @@ import { buildFault, ScriptedSession } from "../scripted-session.ts";
 import { listEditsBetween } from "../state-edits.ts";
 
 const TIMEOUT_MS = 5000;
-const addNetwork: Mutation = (fixture) =>
+const addNetwork: FixtureMutation = (fixture) =>
   fixture.set("az1.nb", "Logical_Router_Port", "lr1-ls1", { networks: ["10.0.1.1/24", "10.0.9.1/24"] });
 
 async function converge(state: DeploymentState): Promise<DeploymentState> {
@@ -101,7 +101,7 @@ describe("rows", () => {
   });
 
   test("a route that another change has filtered is no longer awaited", async () => {
-    const stopLearning: Mutation = (fixture) =>
+    const stopLearning: FixtureMutation = (fixture) =>
       fixture.set("az2.nb", "NB_Global", "az2", { options: { "ic-route-learn": "false" } });
     const live = await converge(buildState([addNetwork, stopLearning]));
     expect(await verify({ live })).toMatchObject({ result: "verified", endedAt: 500 });

@@ -5,7 +5,7 @@ import { computeStatus, deriveStatus } from "#analysis/status/status";
 import { formatDiagnosis } from "#commands/icctl/subcommands/doctor/format";
 import { PLAIN_PALETTE, selectPalette } from "#commands/shared/colors";
 import { DeploymentState } from "#deployment/state/deployment-state";
-import { DeploymentFixture } from "#test/unit/analysis/doctor/deployment-fixture";
+import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 import { createDeploymentWithVms } from "#test/unit/analysis/trace/fixtures";
 
 const FINDING: DoctorFinding = {

@@ -1,5 +1,5 @@
 /**
- * A healthy deployment, by default of two zones, for the doctor tests to modify. Rows are identified by name, as in
+ * A healthy deployment, by default of two zones, for the tests of analyses to modify. Rows are identified by name, as in
  * test/harness/memory.
  */
 
@@ -17,7 +17,8 @@ import type { DatabaseId } from "#test/harness/databases/names";
 import { toDatabaseDump } from "#test/harness/deployment/dumps";
 import { FixtureDatabase, labelToUuid } from "#test/harness/memory/fixture-database";
 
-type Row = Readonly<Record<string, unknown>>;
+export type Row = Readonly<Record<string, unknown>>;
+type ParentColumn = readonly [table: string, name: string, column: string];
 type Tables = Record<string, Row[]>;
 
 const TRANSIT_TUNNEL_KEY = 16711682;
@@ -223,6 +224,21 @@ export class DeploymentFixture {
 
   add(database: DatabaseId, table: string, ...rows: readonly Row[]): this {
     this.#rows(database, table).push(...rows);
+    return this;
+  }
+
+  /** Adds rows, and appends them to a column of their parent. A row without a name gets one, such as `lr1-nat0`. */
+  append(database: DatabaseId, parent: ParentColumn, table: string, ...rows: readonly Row[]): this {
+    const [parentTable, name, column] = parent;
+    for (const row of rows) {
+      const parentRow = this.#rows(database, parentTable).find((other) => getRowName(other) === name);
+      const members = [parentRow?.[column] ?? []].flat();
+      let index = 0;
+      while (this.has(database, table, `${name}-${column}${index}`)) index++;
+      const _uuid = getRowName(row) || `${name}-${column}${index}`;
+      this.add(database, table, { ...row, _uuid });
+      this.set(database, parentTable, name, { [column]: [...members, _uuid] });
+    }
     return this;
   }
 
