@@ -7,7 +7,7 @@ const terminal = (columns: number, env: NodeJS.ProcessEnv = { NO_COLOR: "1" }) =
 
 describe("selectPalette", () => {
   it("neither colors nor wraps a pipe", async () => {
-    expect(await selectPalette({ isTTY: false, columns: 5 }, {})).toBe(PLAIN_PALETTE);
+    expect(await selectPalette({ isTTY: false, columns: 5 }, {})).toEqual(PLAIN_PALETTE);
   });
 
   it.each([{ NO_COLOR: "1" }, { TERM: "dumb" }])("wraps without colors for %j", async (env) => {
