@@ -58,7 +58,7 @@ export function addHelpFooter(command: Command, path: string): void {
 export async function listUsageHints(command: Command, code: string): Promise<string[]> {
   const hints: string[] = [];
   if (code === "commander.unknownCommand") {
-    const found = await findCommandsByName(command.args[0] ?? "");
+    const found = await findCommandsByName(command.args[0] ?? "", command.parent === null);
     if (found.length > 0)
       hints.push(`did you mean ${found.map((path) => `\`ovn-icctl ${path}\``).join(" or ")}?`);
   }

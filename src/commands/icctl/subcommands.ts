@@ -150,11 +150,13 @@ export async function loadCommanderSubcommands(): Promise<Command[]> {
  * Returns the full names of the public commands whose last word is `name`. This function loads every subcommand,
  * so call it only after an error.
  *
- * @example await findCommandsByName("drain"); // ["az drain", "gateway drain"]
+ * @param includesPrograms whether to search nbctl and sbctl, whose `remove` would be a bad answer to `az remove`
+ * @example await findCommandsByName("drain", true); // ["az drain", "gateway drain"]
  */
-export async function findCommandsByName(name: string): Promise<string[]> {
+export async function findCommandsByName(name: string, includesPrograms: boolean): Promise<string[]> {
   const found = Object.hasOwn(SUBCOMMANDS, name) ? [name] : [];
   for (const [parent, { load, loadProgram }] of Object.entries(SUBCOMMANDS)) {
+    if (load === undefined && !includesPrograms) continue;
     const children =
       (await load?.())?.commands.map((child) => child.name()) ??
       (await loadProgram?.())?.groups.flatMap(({ commands }) => commands.map((child) => child.name));

@@ -113,13 +113,23 @@ function rejectSwitchAsRouter(session: ChangeSession, { zone, router: name, tran
   const zones = zone === undefined ? listConfiguredZones(session) : [zone];
   const databases = zones.map((candidate) => session.openZone("nb", candidate));
   if (databases.some((nb) => hasRouter(nb, name)) || !databases.some((nb) => hasSwitch(nb, name))) return;
-  const isTransit = session.icNb.table("Transit_Switch").index(["name"]).count(name) > 0;
-  throw new PreconditionError(`${name} is a ${isTransit ? "transit switch" : "switch"}, not a router`, {
-    code: "unknown-router",
+  const isTransitSwitch = (text: string) =>
+    session.icNb.table("Transit_Switch").index(["name"]).count(text) > 0;
+  if (isTransitSwitch(name))
+    throw new PreconditionError(`${name} is a transit switch, not a router`, {
+      code: "unknown-router",
+      hints: ["name the router first, then the transit switch"],
+    });
+  if (isTransitSwitch(transit))
+    throw new PreconditionError(`${name} is a switch, not a router`, {
+      code: "unknown-router",
+      hints: ["a switch can be attached only to a transit router"],
+    });
+  throw new PreconditionError(`unknown transit router "${transit}"`, {
+    code: "unknown-transit-switch",
     hints: [
-      isTransit
-        ? "name the router first, then the transit switch"
-        : `a switch can be attached only to a transit router, and no transit router is named ${transit}`,
+      ...suggestClosestName(transit, session.icNb.table("Transit_Router")),
+      `if it was deleted, remove its port from switch ${name} with ovn-nbctl lsp-del`,
     ],
   });
 }

@@ -56,6 +56,11 @@ test.each([
   });
 });
 
+test("an unknown command below az does not point to a database command", async () => {
+  const { status, stderr } = await runIcctl(["az", "destroy", "az1"]);
+  expect([status, stderr]).toEqual([1, expect.not.stringContaining("bctl")]);
+});
+
 test.each([
   ["status az1", "status [options]", "--zone"],
   ["doctor IC0412", "doctor [options]", "--explain"],

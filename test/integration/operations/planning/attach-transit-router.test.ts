@@ -191,6 +191,14 @@ test.each<[string, Partial<AttachRouterSpec>, ...FixtureMutation[]]>([
   await expect(attach(await createDeployment(...mutations), spec)).rejects.toThrow(message);
 });
 
+test("attaching a switch to a mistyped transit router suggests the similar name", async () => {
+  const link = { zone: "az1", router: "web", transit: "rt1" };
+  await expect(attach(await createDeployment(), link)).rejects.toMatchObject({
+    code: "unknown-transit-switch",
+    hints: expect.arrayContaining(['did you mean "tr1"?']),
+  });
+});
+
 test("attaching a mistyped switch suggests the similar name", async () => {
   await expect(attach(await createDeployment(), { zone: "az1", router: "wbe" })).rejects.toMatchObject({
     code: "unknown-router",
