@@ -6,7 +6,8 @@ import type { CheckCase } from "./mutations.ts";
 
 /** The key of ts1 in IC-SB. */
 export const TS1_KEY = 16711682;
-export const UNUSED_KEY = 16711700;
+/** A key that no fixture uses, including the bystander in the tests of fixes. */
+export const UNUSED_KEY = 16712900;
 
 /** Sets the key of a transit switch in a zone's NB and SB. */
 export function setSwitchKey(fixture: DeploymentFixture, zone: "az1" | "az2", name: string, key: number) {
