@@ -1,3 +1,4 @@
+import { FIRST_GATEWAY_PRIORITY } from "#core/model/gateways/gateways";
 import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import { PreconditionError } from "#core/model/tables/database-edit";
 import { findLowestFreeAddress } from "#core/net/address-allocation";
@@ -135,8 +136,8 @@ function planRouterLink(context: AttachmentContext, tr: string, options: AttachR
     networks,
     mac,
     // Traffic enters the zone on the chassis of the transit router port.
-    gateways: chassis === null ? null : [{ chassis, priority: DEFAULT_GATEWAY_PRIORITY }],
-    suggested: home === null ? [] : [{ chassis: home, priority: DEFAULT_GATEWAY_PRIORITY }],
+    gateways: chassis === null ? null : [{ chassis, priority: FIRST_GATEWAY_PRIORITY }],
+    suggested: home === null ? [] : [{ chassis: home, priority: FIRST_GATEWAY_PRIORITY }],
   };
   const edit: DatabaseEdit<"nb"> = {
     database: "nb",
@@ -155,8 +156,6 @@ function suggestChassis({ session, zone }: AttachmentContext): string | null {
 function createPortEdit(port: TransitRouterPortSpec): DatabaseEdit<"icNb"> {
   return { database: "icNb", zone: null, fill: (txn) => addTransitRouterPort(txn, port) };
 }
-
-const DEFAULT_GATEWAY_PRIORITY = 20;
 
 /**
  * Chooses the peer port's address. The result is the lowest address in the same network as `text`, excluding
