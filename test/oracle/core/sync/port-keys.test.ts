@@ -1,7 +1,7 @@
 /** Checks with real packets that the tunnel keys of ports isolate tenants, and need no recompute. */
 import { beforeAll, expect, it } from "vitest";
 import type { Controller } from "#core/sync/controller/controller";
-import { CONTROLLER_RULES } from "#core/sync/reconcilers/registry";
+import { syncZone } from "#core/sync/pass/sync-zone";
 import { waitForReplicas } from "#test/harness/controllers";
 import { backUpRemote } from "#test/harness/databases/reset";
 import type { PacketHost } from "#test/harness/packets/packet-oracle";
@@ -124,11 +124,8 @@ it("a tenant that two cron zones attach in one interval has traffic after two ru
   const waitForFlows = () => oracle.waitForFlows(ZONES, { recompute: false });
   const runJobs = async () => {
     for (const zone of ZONES) {
-      const rules = { ...CONTROLLER_RULES, failover: undefined };
-      const job = createTestController(lab.sandbox, zone, { mode: "cron", cronInterval: 60, rules });
-      job.start();
-      await waitUntilIdle(job);
-      await job.close();
+      const result = await syncZone({ environment: lab.sandbox.env, zone, mode: "cron", cronInterval: 60 });
+      expect(result, zone).toMatchObject({ status: "in-sync" });
       await waitForFlows();
     }
   };
