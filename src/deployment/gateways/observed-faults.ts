@@ -34,7 +34,7 @@ export function deriveObservedFaults(
   const intact = up.filter((tunnel) => !small.includes(tunnel));
   const outages = groupByCause(down, up, [
     (end) => hasFailed(deployment, end) || hasLostHypervisors(deployment, end),
-    createSeveralZonesTest(down, up),
+    createIsolationTest(down, up),
     ({ zone }) => zone.kind === "unread" && !isDatabaseDump(zone.dumps.sb),
     isLastRecordedUp,
     // This comes last, because a dead far end can produce such a cause.
@@ -80,6 +80,20 @@ function createSeveralZonesTest(
   const byEnd = groupByKeys(failed, ({ ends }) => ends);
   return (end) =>
     !reached.has(end) && new Set(byEnd.get(end)?.map((tunnel) => getOtherEnd(end, tunnel).zone)).size > 1;
+}
+
+/**
+ * Returns a test for a gateway that is cut off from several zones. If the last records of all far ends still show
+ * their tunnels as up, those gateways may have stopped together, so the remaining gateway is not a suspect.
+ */
+function createIsolationTest(down: readonly ObservedTunnel[], up: readonly ObservedTunnel[]): EvidenceTest {
+  const hasLostSeveralZones = createSeveralZonesTest(down, up);
+  const uncontested = new Set(
+    down.flatMap((tunnel) =>
+      tunnel.ends.filter((end) => !isLastRecordedUp(getOtherEnd(end, tunnel), tunnel)),
+    ),
+  );
+  return (end, tunnel) => hasLostSeveralZones(end, tunnel) && uncontested.has(end);
 }
 
 /** A gateway that has died leaves its last record behind, whereas a running one records the failure too. */

@@ -37,8 +37,8 @@ interface FaultRow {
   readonly layout: Layout;
   /** The gateways that run a watcher. Default: all. */
   readonly watchers?: readonly string[];
-  /** A gateway that replies to no probe, and whose last record shows its tunnels as up. */
-  readonly dead?: string;
+  /** The gateways that reply to no probe, and whose last records show their tunnels as up. */
+  readonly dead?: readonly string[];
   /** A zone whose gateways are dead, and whose databases cannot be read. */
   readonly withoutPower?: string;
   /** The other probes that get no reply, such as `gw1>gw2`. */
@@ -49,7 +49,7 @@ interface FaultRow {
   readonly isolated?: readonly string[];
   /** Changes the configuration. */
   readonly mutate?: FixtureMutation;
-  /** The zone that has the fault; null if the fault is between the zones, or in a row without a fault. */
+  /** The zone that has the fault; null if the fault is between the zones, in several zones, or absent. */
   readonly faultAt: string | null;
   /** The zones that each IC0112 finding names. */
   readonly blamed: readonly string[];
@@ -74,19 +74,19 @@ const ROWS: readonly FaultRow[] = [
     faultAt: null,
     blamed: ["az1 az2"],
   },
-  { name: "two zones, a dead gateway", layout: TWO_ZONES, dead: "gw2", faultAt: "az2", blamed: ["az2"] },
+  { name: "two zones, a dead gateway", layout: TWO_ZONES, dead: ["gw2"], faultAt: "az2", blamed: ["az2"] },
   {
     name: "two zones, a dead gateway without a watcher",
     layout: TWO_ZONES,
     watchers: ["gw1"],
-    dead: "gw2",
+    dead: ["gw2"],
     faultAt: "az2",
     blamed: ["az1 az2"],
   },
   {
     name: "two zones, a dead gateway that makes the other record a cause",
     layout: TWO_ZONES,
-    dead: "gw2",
+    dead: ["gw2"],
     causes: { gw1: "no-ipsec-association" },
     faultAt: "az2",
     blamed: ["az2"],
@@ -161,7 +161,7 @@ const ROWS: readonly FaultRow[] = [
     name: "two zones, a dropped probe whose sender is dead",
     layout: TWO_ZONES,
     mutate: dropReplies(),
-    dead: "gw1",
+    dead: ["gw1"],
     faultAt: "az1",
     blamed: ["az1"],
   },
@@ -169,7 +169,7 @@ const ROWS: readonly FaultRow[] = [
     name: "two zones, a dropped probe whose receiver is dead, which no probe can show",
     layout: TWO_ZONES,
     mutate: dropReplies(),
-    dead: "gw2",
+    dead: ["gw2"],
     faultAt: "az2",
     blamed: [],
   },
@@ -191,14 +191,14 @@ const ROWS: readonly FaultRow[] = [
   {
     name: "two against one, the one is dead",
     layout: TWO_AGAINST_ONE,
-    dead: "gw2",
+    dead: ["gw2"],
     faultAt: "az2",
     blamed: ["az2"],
   },
   {
     name: "two against one, one of the two is dead",
     layout: TWO_AGAINST_ONE,
-    dead: "gw3",
+    dead: ["gw3"],
     faultAt: "az1",
     blamed: ["az1"],
   },
@@ -230,12 +230,18 @@ const ROWS: readonly FaultRow[] = [
     faultAt: null,
     blamed: ["az1 az2 az3"],
   },
-  { name: "three zones, a dead gateway", layout: THREE_ZONES, dead: "gw3", faultAt: "az3", blamed: ["az3"] },
+  {
+    name: "three zones, a dead gateway",
+    layout: THREE_ZONES,
+    dead: ["gw3"],
+    faultAt: "az3",
+    blamed: ["az3"],
+  },
   {
     name: "three zones, a dead gateway without a watcher",
     layout: THREE_ZONES,
     watchers: ["gw1", "gw2"],
-    dead: "gw3",
+    dead: ["gw3"],
     faultAt: "az3",
     blamed: ["az3"],
   },
@@ -243,9 +249,16 @@ const ROWS: readonly FaultRow[] = [
     name: "three zones, a dead gateway, one other watcher",
     layout: THREE_ZONES,
     watchers: ["gw1", "gw3"],
-    dead: "gw3",
+    dead: ["gw3"],
     faultAt: "az3",
     blamed: ["az3"],
+  },
+  {
+    name: "three zones, two dead gateways",
+    layout: THREE_ZONES,
+    dead: ["gw2", "gw3"],
+    faultAt: null,
+    blamed: ["az2", "az3"],
   },
   {
     name: "three zones, one without power",
@@ -268,7 +281,7 @@ function buildDumps(row: FaultRow, { slowClock, elapsedMs = 0 }: Variation): Dep
   const { zones } = row.layout;
   const fixture = row.layout.build();
   row.mutate?.(fixture);
-  const isDead = (gateway: string) => gateway === row.dead || zones[gateway] === row.withoutPower;
+  const isDead = (gateway: string) => row.dead?.includes(gateway) || zones[gateway] === row.withoutPower;
   for (const [name, zone] of Object.entries(zones)) {
     if (row.watchers?.includes(name) === false) continue;
     const now = NOW - (name === slowClock ? 5 * MINUTE_MS : 0);
