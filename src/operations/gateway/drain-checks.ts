@@ -262,6 +262,15 @@ export function findDrainRevert(
   };
 }
 
+/** Checks whether a port is active on its gateway, or can become active there although the gateway is drained. */
+export function needsDrain({ gateways, own: { chassis } }: AssignedPort): boolean {
+  return (
+    gateways.active === chassis ||
+    rankDrainedGateway(gateways, chassis) !== "last" ||
+    listUsableStandbys(gateways, chassis).length === 0
+  );
+}
+
 /** Returns the reason why a drained gateway may still carry traffic between zones, or null if it does not. */
 export function describePendingDrain(
   deployment: DeploymentState,
@@ -289,7 +298,8 @@ export function describePendingDrain(
   }
   const pending = describePendingMove(deployment, name, chassis, waivedZones, isPlanned);
   if (pending !== null) return pending;
-  const late = ports.flatMap((port) => (isPlanned(port) ? [] : port.name));
+  // A later round verifies only the new ports that it changes.
+  const late = ports.flatMap((port) => (!isPlanned(port) && needsDrain(port) ? port.name : []));
   // A port can still be bound to the gateway after the gateway was removed from the port's list.
   const [remaining] = listActivePorts(deployment, zone, chassis).filter((port) => !late.includes(port));
   if (remaining !== undefined) return `port ${remaining} is still active on ${chassis}`;

@@ -4,12 +4,7 @@
  */
 
 import type { Uuid } from "ovsdb-client-ts";
-import {
-  findSavedPriority,
-  getConfiguredPriority,
-  listUsableStandbys,
-  rankDrainedGateway,
-} from "#core/model/gateways/gateways";
+import { findSavedPriority, getConfiguredPriority } from "#core/model/gateways/gateways";
 import type { Problem } from "#core/util/problem";
 import { getErrorHints, ProblemError } from "#core/util/problem";
 import { suggestArgv } from "#core/util/suggested-commands";
@@ -25,7 +20,7 @@ import type {
 } from "../pipeline/index.ts";
 import { applyChange } from "../pipeline/index.ts";
 import type { AssignedPort, PortFilter } from "./drain-checks.ts";
-import { listAssignedTransitPorts } from "./drain-checks.ts";
+import { listAssignedTransitPorts, needsDrain } from "./drain-checks.ts";
 
 /** The maximum number of rounds for late ports. */
 const MAX_LATE_ROUNDS = 3;
@@ -143,14 +138,10 @@ async function runRounds(
 }
 
 /** Checks whether a port is not in the state that a drain or undrain leaves. */
-function needsChange({ gateways, own }: AssignedPort, isDrain: boolean): boolean {
+function needsChange(port: AssignedPort, isDrain: boolean): boolean {
+  if (isDrain) return needsDrain(port);
+  const { gateways, own } = port;
   const { chassis } = own;
-  if (isDrain)
-    return (
-      gateways.active === chassis ||
-      rankDrainedGateway(gateways, chassis) !== "last" ||
-      listUsableStandbys(gateways, chassis).length === 0
-    );
   const { candidates } = gateways;
   // While another gateway of the port is drained, the saved priorities can be due to that gateway.
   if (candidates.some((other) => other.isDrained && other.chassis !== chassis))

@@ -6,11 +6,12 @@ import { drainGateway, undrainGateway } from "#operations/index";
 import type { ChangeReporter, ChangeResult, EditPlan } from "#operations/pipeline/index";
 import { ChangeSession } from "#operations/pipeline/index";
 import { joinCtlCommands } from "#test/harness/command-line";
+import { createExpiringLimits } from "#test/harness/expiring-waits";
 import { createTempDirectory } from "#test/harness/programs/ic-daemon";
-import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
+import { WAIT_TIMEOUT_MS, waitUntil } from "#test/harness/wait";
 import { getEndpoints } from "#test/harness/zones/endpoints";
 import { selectRows } from "#test/harness/zones/zones";
-import { assignGateways, startDeployment } from "./gateway-deployment.ts";
+import { assignGateways, SILENT_PEER, startDeployment } from "./gateway-deployment.ts";
 
 /** Starts a deployment in which gw1 is active for the port lr1-ts1. Tenant N has the port tN on the same switch. */
 async function startPlatform() {
@@ -113,6 +114,23 @@ test("a new port without a standby stays on the gateway, and leaves the drain in
   const result = await drainGateway(session, "gw1", { reporter: { confirm } });
   expect(summarize(result)).toEqual(["applied", "incomplete"]);
   expect(await readGw1()).toEqual({ "lr1-ts1": 0, t1: 20 });
+});
+
+test("a drain is pending if another zone binds a new port to the gateway that the port has left", async () => {
+  const { sandbox, run, az2, addTenant, nbctl } = await startPlatform();
+  expect(await run("gateway drain gw1 --yes")).toMatchObject({ status: 0 });
+  const { onPlan } = watchPlans(async () => {
+    await addTenant(1);
+    await az2.close();
+    await nbctl("az1", "lrp-set-gateway-chassis", "t1", "gw1", "5");
+    const readGateway = () => sandbox.run("ovn-ic-sbctl", ["get", "Port_Binding", "ts1-t1", "gateway"]);
+    await waitUntil(async () => (await readGateway()).includes("gwb"), "IC-SB has the new gateway");
+  });
+  const limits = createExpiringLimits(/^verification: .*az2 still binds port/, SILENT_PEER);
+  await using session = await ChangeSession.open(getEndpoints(sandbox), limits);
+  const result = await drainGateway(session, "gw1", { reporter: { onPlan } });
+  expect(summarize(result)).toEqual(["unchanged", "pending"]);
+  expect(result.verification?.findings[0]?.text).toContain("ts1-t1");
 });
 
 test("a reset of a planned port is a revert, which does not name a new port", async () => {
