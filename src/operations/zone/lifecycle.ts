@@ -310,7 +310,8 @@ export async function renameZone(
       text: `a load balancer still refers to ${name}`,
       hints: [{ argv }],
     }));
-    if (session.getZoneEndpoints(zone)?.name === name)
+    const hasOldLabel = session.getZoneEndpoints(zone)?.name === name;
+    if (hasOldLabel)
       warnings.push({
         zone: name,
         text: `write commands will refuse zone ${next} while it is configured under its old name`,
@@ -322,8 +323,14 @@ export async function renameZone(
         text: "manifests that use the old name will no longer apply",
         hints: [`change ${name} to ${next} under "zones" in each manifest`],
       });
+    else if (!hasOldLabel && !deployment.zones.has(name))
+      warnings.push({
+        zone: null,
+        text: `unknown zone "${name}"; zone ${next} already exists`,
+        hints: ["if the zone was not renamed earlier, give its current name first, then the new name"],
+      });
     const runsFromCron = CONTROLLER_MODE_KEY.get(findNbGlobal(deployment, zone)) === "cron";
-    if (runsFromCron)
+    if (runsFromCron && !isRenamed)
       warnings.push({
         zone: name,
         text: "the zone's cron job will fail if it selects the zone by its old name",

@@ -273,7 +273,12 @@ test("a renamed zone keeps its rows, and rename names the line of the config fil
   expect(await az("rename", "rome", "paris")).toMatchObject(refusedWith(edit));
   expect(await runOvnIc(sandbox, "wait", "--route=10.0.1.0/24@rome", config)).toMatchObject({ status: 0 });
   writeFileSync(file, readFileSync(file, "utf8").replace("zones.az2", "zones.rome"));
-  expect(await az("rename", "az2", "rome")).toEqual({ status: 0, stdout: "No changes.\n", stderr: "" });
+  // A completed rename looks like a misspelled name.
+  expect(await az("rename", "az2", "rome")).toEqual({
+    status: 0,
+    stdout: "No changes.\n",
+    stderr: expect.stringContaining('warning: unknown zone "az2"'),
+  });
 
   expect(await az("adopt", "az1", "paris")).toMatchObject(refusedWith("az1: its controller is running"));
   await az2.close();

@@ -206,6 +206,14 @@ describe("rename", () => {
     });
   });
 
+  test("a rename of an unknown zone to an existing one changes nothing, and warns about the name", async () => {
+    const session = await (await createDeployment()).openSession();
+    expect((await renameZone(session, "rome", "az2", DRY_RUN)).plan).toMatchObject({
+      steps: [],
+      warnings: [{ zone: null, text: expect.stringContaining('unknown zone "rome"') }],
+    });
+  });
+
   test.each([
     ["az2", "", "must not be empty"],
     ["az2", "az1", "zone name az1 is already in use"],
