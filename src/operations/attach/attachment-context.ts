@@ -39,7 +39,7 @@ export async function resolveAttachmentContext(
   requireName("transit switch or transit router", link.transit);
   if (link.routerPort !== undefined) requireName("router port", link.routerPort);
   // The names and networks of transit router ports are chosen among those of all routing domains.
-  const isTransitRouter = session.icNb.table("Transit_Router").index(["name"]).count(link.transit) > 0;
+  const isTransitRouter = hasTransitRouter(session, link.transit);
   await session.refresh({
     routers: [link.zone === undefined ? link.router : `${link.zone}/${link.router}`],
     switches: [link.transit],
@@ -47,7 +47,7 @@ export async function resolveAttachmentContext(
     isInterconnection: isTransitRouter,
   });
   rejectSwitchAsRouter(session, link);
-  const { router, zone = inferZone(session, router, selectZone) } = link;
+  const { router, zone = inferZone(session, link, selectZone) } = link;
   const nb = session.openZone("nb", zone);
   const sb = session.deployment().loadedZones.has(zone) ? session.openZone("sb", zone) : null;
   return {
@@ -103,13 +103,36 @@ export function suggestClosestName(name: string, rows: Iterable<{ readonly name:
   return closest === undefined ? [] : [`did you mean "${closest}"?`];
 }
 
+/**
+ * Describes a name that the zones do not have. A transit router accepts a switch too, so the name can then be
+ * either.
+ *
+ * @param zones default: all configured zones
+ */
+export function describeUnknownRouter(
+  session: ChangeSession,
+  { router, transit }: RouterLink,
+  zones: readonly string[] = listConfiguredZones(session),
+): { noun: string; hints: string[] } {
+  const acceptsSwitch = hasTransitRouter(session, transit);
+  const rows = zones.flatMap((zone) => {
+    const nb = session.openZone("nb", zone);
+    return [...nb.table("Logical_Router"), ...(acceptsSwitch ? nb.table("Logical_Switch") : [])];
+  });
+  return { noun: acceptsSwitch ? "router or switch" : "router", hints: suggestClosestName(router, rows) };
+}
+
+function hasTransitRouter({ icNb }: ChangeSession, name: string): boolean {
+  return icNb.table("Transit_Router").index(["name"]).count(name) > 0;
+}
+
 function listConfiguredZones(session: ChangeSession): string[] {
   return [...session.deployment().zones.keys()].filter((zone) => session.getZoneEndpoints(zone)?.nb != null);
 }
 
 /** @throws PreconditionError if `link.router` names only switches, unless `link.transit` is a transit router */
 function rejectSwitchAsRouter(session: ChangeSession, { zone, router: name, transit }: RouterLink): void {
-  if (session.icNb.table("Transit_Router").index(["name"]).count(transit) > 0) return;
+  if (hasTransitRouter(session, transit)) return;
   const zones = zone === undefined ? listConfiguredZones(session) : [zone];
   const databases = zones.map((candidate) => session.openZone("nb", candidate));
   if (databases.some((nb) => hasRouter(nb, name)) || !databases.some((nb) => hasSwitch(nb, name))) return;
@@ -140,7 +163,8 @@ function rejectSwitchAsRouter(session: ChangeSession, { zone, router: name, tran
  *
  * @throws PreconditionError if no zone or several zones match, or if a zone that could match is unreadable
  */
-function inferZone(session: ChangeSession, router: string, selectZone?: () => string): string {
+function inferZone(session: ChangeSession, link: RouterLink, selectZone?: () => string): string {
+  const { router } = link;
   const zones = listConfiguredZones(session);
   if (zones.length === 1 && zones[0] !== undefined) return zones[0];
   if (zones.length === 0)
@@ -152,12 +176,18 @@ function inferZone(session: ChangeSession, router: string, selectZone?: () => st
   if (found !== undefined && others.length === 0) return found;
   if (found === undefined && selectZone !== undefined) return selectZone();
   if (found === undefined) {
-    const routers = zones.flatMap((zone) => [...session.openZone("nb", zone).table("Logical_Router")]);
-    throw new PreconditionError(`unknown router "${router}"`, {
+    const { noun, hints } = describeUnknownRouter(session, link);
+    throw new PreconditionError(`unknown ${noun} "${router}"`, {
       code: "unknown-router",
-      hints: [...suggestClosestName(router, routers), `searched zones ${zones.join(", ")}`],
+      hints: [...hints, `searched zones ${zones.join(", ")}`],
     });
   }
+  // Every zone has a copy of a transit router.
+  if (hasTransitRouter(session, router))
+    throw new PreconditionError(`${router} is a transit router`, {
+      code: "invalid-argument",
+      hints: ["name the router or switch first, then the transit router"],
+    });
   const matches = [found, ...others];
   const isRouter = matches.every((zone) => hasRouter(session.openZone("nb", zone), router));
   throw new PreconditionError(

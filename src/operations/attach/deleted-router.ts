@@ -8,7 +8,7 @@ import { suggestArgv } from "#core/util/suggested-commands";
 import { requireAddressPool } from "../ipam/reservations.ts";
 import type { ChangeRequest, ChangeSession } from "../pipeline/index.ts";
 import type { AttachmentContext } from "./attachment-context.ts";
-import { buildReservationEdit, getReservationOwner, suggestClosestName } from "./attachment-context.ts";
+import { buildReservationEdit, describeUnknownRouter, getReservationOwner } from "./attachment-context.ts";
 import { getDefaultPortNames } from "./port-names.ts";
 import type { RouterLink } from "./router-spec.ts";
 import { removeTransitRouterPort } from "./transit-router.ts";
@@ -28,13 +28,16 @@ interface Leftovers {
 
 /** Plans the removal of the ports and reservations of a router that does not exist. */
 export function planLeftoverRemoval(context: AttachmentContext, link: RouterLink): ChangeRequest {
-  const { zone, router, nb } = context;
+  const { session, zone, router } = context;
   const { edits, otherPorts } = findLeftovers(context, link);
+  // Without rows to remove, no fact shows the zone of a router that was named without one.
+  const isZoneKnown = link.zone !== undefined || edits.length > 0;
+  const { noun, hints } = describeUnknownRouter(session, link, isZoneKnown ? [zone] : undefined);
   const warnings: Problem[] = [
     {
-      zone,
-      text: `router "${router}" does not exist`,
-      hints: edits.length > 0 ? [] : suggestClosestName(router, nb.table("Logical_Router")),
+      zone: isZoneKnown ? zone : null,
+      text: `${noun} "${router}" does not exist`,
+      hints: edits.length > 0 ? [] : hints,
     },
     ...otherPorts.map((port) => ({
       zone,

@@ -36,7 +36,11 @@ export function requireAddressPool(
 ): { readonly ts: TransitSwitch; readonly pool: AddressPool } {
   const ts = icNb.table("Transit_Switch").index(["name"]).get(name);
   if (ts === undefined) {
-    const known = [...icNb.table("Transit_Switch")].map((row) => row.name);
+    if (icNb.table("Transit_Router").index(["name"]).count(name) > 0)
+      throw new PreconditionError(`${name} is a transit router, not a transit switch`, {
+        code: "unknown-transit-switch",
+      });
+    const known = [...icNb.table("Transit_Switch"), ...icNb.table("Transit_Router")].map((row) => row.name);
     const hint = buildCreationHint(name, known, { zone: null, argv: ["ovn-ic-nbctl", "ts-add", name] });
     throw new PreconditionError(`unknown transit switch "${name}"`, {
       code: "unknown-transit-switch",

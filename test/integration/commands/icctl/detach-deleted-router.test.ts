@@ -6,7 +6,7 @@ import { selectRows, startTwoSyncedZones, startTwoZones } from "#test/harness/zo
 const NO_CHANGES = {
   status: 0,
   stdout: "No changes.\n",
-  stderr: expect.stringContaining('router "vpc" does not exist'),
+  stderr: expect.stringContaining('"vpc" does not exist'),
 };
 
 /** Starts two zones, of which az2 has the unattached router `vpc`. */

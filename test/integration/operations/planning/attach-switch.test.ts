@@ -319,7 +319,7 @@ test("detach removes a deleted router's port with another name only if the calle
   expect(await detach(deployment, LR1)).toMatchObject({
     targets: [],
     warnings: [
-      'az1: router "lr1" does not exist',
+      'router "lr1" does not exist',
       "az1: the unused connection to ts1 through router port lr1-ts1 is not removed",
     ],
   });

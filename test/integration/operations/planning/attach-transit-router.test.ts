@@ -199,12 +199,36 @@ test("attaching a switch to a mistyped transit router suggests the similar name"
   });
 });
 
-test("attaching a mistyped switch suggests the similar name", async () => {
-  await expect(attach(await createDeployment(), { zone: "az1", router: "wbe" })).rejects.toMatchObject({
-    code: "unknown-router",
-    hints: ['did you mean "web"?'],
+test("attaching a router to a mistyped transit router suggests the similar name", async () => {
+  await expect(attach(await createDeployment(), { transit: "tr11" })).rejects.toMatchObject({
+    code: "unknown-transit-switch",
+    hints: [{ text: expect.stringContaining('did you mean "tr1"?') }],
   });
 });
+
+test("attach and detach name a transit router that is given first", async () => {
+  const deployment = await createDeployment(addRouter("az1", "tr1"), addRouter("az2", "tr1"));
+  for (const change of [attach, detach])
+    await expect(change(deployment, { router: "tr1", transit: "az1/web" })).rejects.toThrow(
+      "tr1 is a transit router",
+    );
+});
+
+test("detaching a mistyped switch without a zone suggests the similar name, and names no zone", async () => {
+  const session = await (await createDeployment()).openSession();
+  const { plan } = await detachRouter(session, { router: "wbe", transit: "tr1" }, { dryRun: true });
+  expect(plan.warnings).toMatchObject([{ zone: null, hints: ['did you mean "web"?'] }]);
+});
+
+test.each(["az1", undefined])(
+  "attaching a mistyped switch in zone %s suggests the similar name",
+  async (zone) => {
+    await expect(attach(await createDeployment(), { zone, router: "wbe" })).rejects.toMatchObject({
+      code: "unknown-router",
+      hints: expect.arrayContaining(['did you mean "web"?']),
+    });
+  },
+);
 
 test("a port on the gateway of a peer belongs to that peer", async () => {
   const deployment = await createDeployment(addTransitPort("trp-tr1-az1-red", "gw2"));
@@ -217,7 +241,7 @@ test("detach removes the port of a deleted router, and reports the other unconne
   await attach(deployment);
   await deployment.edit(deleteRouter("red"));
   expect((await detach(deployment)).warnings).toEqual([
-    'az1: router "red" does not exist',
+    'az1: router or switch "red" does not exist',
     "az1: the unused connection to tr1 through router port spare is not removed",
   ]);
   expect(deployment.listNames(null, "Transit_Router_Port")).toEqual(["spare"]);

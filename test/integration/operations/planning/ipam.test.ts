@@ -37,10 +37,12 @@ test("an owner gets the lowest free address of each subnet, and the same address
 
 test.each([
   ["ts3", 'unknown transit switch "ts3"'],
+  ["tr1", "tr1 is a transit router"],
   ["empty", "empty has no subnet"],
   ["full", "169.254.9.0/30 has no free address"],
 ])("a reservation on %s fails: %s", async (transitSwitch, message) => {
   const deployment = await createDeployment(
+    (fixture) => fixture.add("ic.nb", "Transit_Router", { name: "tr1" }),
     addTransitSwitch("empty"),
     addTransitSwitch("full", {
       other_config: { subnet: "fd00::/64,169.254.9.0/30" },
