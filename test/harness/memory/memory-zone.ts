@@ -109,8 +109,7 @@ export class MemoryZone {
   /** Like `change`, for untyped rows. */
   edit(database: DatabaseName, edits: readonly AnyEdit[]): AppliedChanges {
     const changes = this.#database(database).edit(edits);
-    // Track reassigned rows, as the real controller does for each database update.
-    this.view.reassignedRows.handleChanges(database, changes, this.view.zone);
+    this.view.trackChanges(database, changes);
     const before = this.view.identity;
     const identityChanged =
       affectsZoneIdentity(this.view, database, changes) &&

@@ -86,6 +86,8 @@ export const NORTHD_BEHAVIORS = {
     until: ["25.03.0"],
     source: "23.03.1, 25.03.0 and 26.03.1; assumed for the releases before 25.03",
   },
+  /** The release's ovn-controller keeps the old tunnel key of a switch port in the flows of its router port. */
+  "keeps-old-peer-key": { until: ["24.03.2", "24.09.0"], source: "commits 20ab6c83f and ddf051cbc; 23.03.1" },
   /** `other_config:broadcast-arps-to-all-routers=false` stops neighbor discovery between zones. */
   "limited-broadcast-stops-discovery": { since: ["26.09.0"], source: "26.03.1 and 26.09.0" },
   /** A route with `options:override-connected` outranks a connected network. */

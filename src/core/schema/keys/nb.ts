@@ -90,6 +90,8 @@ export const MAX_RATE_OPTION = switchPortOptions.string("qos_max_rate");
 const switchPortIds = defineColumn<LogicalSwitchPort, "external_ids">("external_ids");
 /** Records that the controller, rather than the CMS, has set the port's `requested-encap-ip`. */
 export const ENCAP_MARKER_KEY = switchPortIds.string("ic-encap-ip");
+/** The tunnel key for which the controller has made ovn-controller refresh the flows of the port's router port. */
+export const REFRESHED_KEY = switchPortIds.string("interconn-refreshed-key");
 /** The name that OpenStack shows for the port. Neutron writes it. */
 export const NEUTRON_PORT_NAME_KEY = switchPortIds.string("neutron:port_name");
 

@@ -1,5 +1,6 @@
 // A pass must wait for rows that other processes create. The gateway of a remote port can be set only after ovn-northd
 // has created the port's binding. A tunnel key can be copied only after the holder of the IC-SB lock has allocated it.
+// A port's flows can be refreshed only after ovn-northd has applied that key.
 
 import type { ZoneView } from "#core/model/index";
 import { summarizeMissingDatapaths } from "#core/model/index";
@@ -7,6 +8,7 @@ import { NORTHD_VERSION_OPTION } from "#core/schema/keys/index";
 import type { Clock } from "#core/util/clock";
 import { summarizeNames } from "#core/util/summarize-names";
 import type { Controller } from "../controller/index.ts";
+import { listPortsAwaitingKey } from "../reconcilers/index.ts";
 
 /** How long to wait for the bindings. Any remaining work is left to the next pass. */
 const BINDING_TIMEOUT_MS = 10_000;
@@ -20,7 +22,7 @@ function listUnboundPorts(view: ZoneView): string[] {
   return [...view.icSb.Port_Binding].map(({ logical_port }) => logical_port).filter(isUnbound);
 }
 
-/** Describes the bindings that another process has yet to create. Returns null if all of them exist. */
+/** Describes the bindings that another process has yet to create or update. Returns null if there are none. */
 export function describeMissingBindings({ view }: Controller): string | null {
   // Wait for tunnel keys only if this controller is queued for the IC-SB lock. A controller that RBAC
   // restricts never gets that lock. If this controller holds the lock and finds no free key, it reports that
@@ -29,9 +31,12 @@ export function describeMissingBindings({ view }: Controller): string | null {
   if (datapaths !== null)
     return `the controller that holds the IC-SB lock has not allocated a tunnel key for ${datapaths}; check the other zones' controllers`;
   const [ports] = summarizeNames("remote port", listUnboundPorts(view));
-  return ports === undefined
+  if (ports !== undefined)
+    return `ovn-northd has not created a binding for ${ports}; check that ovn-northd is running`;
+  const [local] = summarizeNames("port", listPortsAwaitingKey(view));
+  return local === undefined
     ? null
-    : `ovn-northd has not created a binding for ${ports}; check that ovn-northd is running`;
+    : `ovn-northd has not applied the tunnel key of ${local}; check that ovn-northd is running`;
 }
 
 /** Waits until all bindings exist and the controller has written the resulting changes. */

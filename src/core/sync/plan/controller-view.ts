@@ -1,11 +1,13 @@
 /** The input to reconcilers: a zone's rows, and the state that only a running or simulated controller has. */
-import type { TableKey, ZoneOwnedRow, ZoneSources } from "#core/model/index";
+import type { ChangeSet, OvsSchema } from "ovsdb-client-ts";
+import type { DatabaseName, TableKey, ZoneOwnedRow, ZoneSources } from "#core/model/index";
 import { memoizeByIdentity, ZoneView } from "#core/model/index";
 import type { ZoneIdentity } from "#core/model/zone/zone-identity";
 import { NO_IDENTITY } from "#core/model/zone/zone-identity";
 import type { ZoneViewOptions } from "#core/model/zone/zone-view";
 import { GraceTimers } from "./grace-timers.ts";
 import { ReassignedRowTracker } from "./reassigned-rows.ts";
+import { RefreshedPortTracker } from "./refreshed-ports.ts";
 
 /** Scheduler state that affects reconciliation. */
 export interface ReconcileContext {
@@ -60,11 +62,10 @@ const DEFAULT_CONTEXT: ReconcileContext = {
 };
 
 export class ControllerView extends ZoneView {
-  /**
-   * The IC-SB rows that another client has reassigned from this zone to a different zone. The scheduler keeps
-   * this tracker up to date.
-   */
+  /** The IC-SB rows that another client has reassigned from this zone to a different zone. */
   readonly reassignedRows = new ReassignedRowTracker();
+  /** The ports whose flows have been refreshed since their tunnel key last changed. */
+  readonly refreshedPorts = new RefreshedPortTracker();
   /**
    * Whether the monitor conditions also select every IC-SB row that has an owner, so that the controller finds
    * all misowned rows. The controller keeps this flag up to date.
@@ -126,6 +127,12 @@ export class ControllerView extends ZoneView {
     if (!this.hasRbac) return null;
     const { name } = this.currentIdentity;
     return name === "" || this.icSbIndexes.zoneByName.has(name) ? this.rowName : name;
+  }
+
+  /** Updates the facts that only a change shows, and no later state. Call this method for every batch of changes. */
+  trackChanges<S extends OvsSchema>(database: DatabaseName, changes: ChangeSet<S>): void {
+    this.reassignedRows.handleChanges(database, changes, this.zone);
+    this.refreshedPorts.handleChanges(database, changes);
   }
 
   /** Runs `work` with a temporarily modified context. */

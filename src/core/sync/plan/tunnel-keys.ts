@@ -69,7 +69,7 @@ export class TunnelKeyAllocator {
   allocatePortKey(parent: string, port: string, options: RowOptions): number | null {
     const { portBySwitchAndKey } = this.#view.icSbIndexes;
     const used = (key: number) => portBySwitchAndKey.has(joinKey(parent, String(key)));
-    const start = isFirstDeclaredPort(this.#view, port) ? 1 : getInitialPortKey(parent, port);
+    const start = getInitialPortKey(parent, port);
     const searches = [{ ...VXLAN_PORT_KEY_RANGE, start }, HIGH_PORT_KEY_RANGE];
     return this.#allocate(`port ${parent}`, searches, used, options, () =>
       listPortOptions(this.#view, parent),
@@ -144,19 +144,6 @@ export class TunnelKeyAllocator {
 export function getInitialPortKey(parent: string, port: string): number {
   const hash = createHash("sha256").update(joinKey(parent, port)).digest().readUInt32BE();
   return VXLAN_PORT_KEY_RANGE.min + (hash % VXLAN_PORT_KEY_RANGE.max);
-}
-
-/**
- * Checks whether a port is the only one in IC-NB, is a switch port, and will be the first in IC-SB. OVN's controller
- * gives such a port the key 1, and scripts can rely on that.
- */
-function isFirstDeclaredPort({ icNb, icNbIndexes, icSb }: ZoneView, port: string): boolean {
-  return (
-    icSb.Port_Binding.size === 0 &&
-    icNb.Transit_Router_Port.size === 0 &&
-    icNb.Transit_Switch_Port.size === 1 &&
-    icNbIndexes.transitSwitchPortByName.has(port)
-  );
 }
 
 function isInRange(key: number, { min, max }: KeyRange): boolean {

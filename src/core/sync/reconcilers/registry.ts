@@ -7,6 +7,7 @@ import { chassisReservationReconciler } from "./gateways/chassis-reservations.ts
 import { gatewayReconciler } from "./gateways/gateways.ts";
 import { icNbUuidReconciler, icSbUuidReconciler } from "./interconnection/ic-database-uuids.ts";
 import { requestedGracePeriodReconciler } from "./interconnection/requested-grace-period.ts";
+import { flowRefreshReconciler } from "./ports/flow-refresh.ts";
 import { gatewayMoveReconciler, newGatewayReconciler } from "./ports/gateway-failover.ts";
 import { portBindingReconciler } from "./ports/port-bindings.ts";
 import { transitRouterPortReconciler } from "./ports/transit-router-ports.ts";
@@ -45,11 +46,12 @@ export const RECONCILERS: readonly Reconciler[] = [
 
 /**
  * This controller's reconcilers and monitor conditions. The reconcilers implement the behavior of OVN's
- * ovn-ic, support RBAC, and record the local chassis and the UUIDs of the IC databases.
+ * ovn-ic, refresh outdated flows, support RBAC, and record the local chassis and the UUIDs of the IC databases.
  */
 export const CONTROLLER_RULES: ControllerRules = {
   reconcilers: [
     ...RECONCILERS,
+    flowRefreshReconciler,
     chassisReservationReconciler,
     rowOwnerReconciler,
     restrictedOptionReconciler,
