@@ -52,6 +52,8 @@ export interface AttachmentSpec {
   readonly options: ReadonlyMap<string, string | null>;
   /** Whether a new attachment enables route advertising and learning, unless the zone already sets these options. */
   readonly routes: boolean;
+  /** Whether the zone runs this project's controller, which keeps the tunnel key that a new port requests. */
+  readonly requestsKey?: boolean;
 }
 
 /** A router, a transit switch and the ports that connect them. */
@@ -227,19 +229,19 @@ function addRouterPort(
 }
 
 /**
- * Adds the switch port with the tunnel key that the controller will choose. If the key changed after ovn-northd had
- * bound the port, ovn-controller 23.03 would keep the old key, and misapply the switch's ACLs until a recompute.
+ * Adds the switch port, so that its tunnel key need not change: ovn-controller before 24.03.2 would keep the old key.
+ * This project's controller chooses a hashed key. OVN's ignores a requested key, and counts from 1 like ovn-northd.
  */
 function addTransitSwitchPort(
   txn: NbTransaction,
   { localSwitch }: RouterAttachment,
-  { transitSwitch, switchPort, routerPort }: AttachmentSpec,
+  { transitSwitch, switchPort, routerPort, requestsKey }: AttachmentSpec,
 ): Uuid<"Logical_Switch_Port"> {
   const key = String(getInitialPortKey(transitSwitch, switchPort));
   const isTaken = localSwitch.ports.some(
     (uuid) => TUNNEL_KEY_OPTION.get(txn.get("Logical_Switch_Port", uuid)) === key,
   );
-  const options = isTaken ? {} : { [TUNNEL_KEY_OPTION.name]: key };
+  const options = requestsKey === true && !isTaken ? { [TUNNEL_KEY_OPTION.name]: key } : {};
   return addSwitchPort(txn, localSwitch, switchPort, routerPort, options);
 }
 

@@ -9,6 +9,7 @@ import {
   TAG_RULES_OPTION,
 } from "#core/schema/keys/index";
 import { suggestArgv } from "#core/util/suggested-commands";
+import { detectController } from "#deployment/state/controller-release";
 import { applyGatewayDrains } from "../gateway/gateway-drain.ts";
 import { describeDeniedReservations, isReservationDenied } from "../ipam/denied-reservations.ts";
 import { requireAddressPool } from "../ipam/reservations.ts";
@@ -57,6 +58,7 @@ export async function planSwitchAttach(
         chooseAddresses(context, pool, { transitSwitch: ts, owner: getReservationOwner(context) }));
   const isUnchanged = existing !== undefined && datumEquals([...networks].sort(), existing.networks);
   const routeWarnings = routes && ports === undefined ? await findRouteOptionWarnings(context) : [];
+  const state = session.deployment().loadedZones.get(zone);
   const desired: AttachmentSpec = {
     router: router.name,
     transitSwitch: ts,
@@ -69,6 +71,7 @@ export async function planSwitchAttach(
     suggested: session.suggestGateways(zone),
     options: buildRouteOptions(options),
     routes: routes && routeWarnings.length === 0,
+    requestsKey: state !== undefined && detectController(state).kind === "ovn-ic-tools",
   };
   const attachEdit: DatabaseEdit<"nb"> = {
     database: "nb",
@@ -82,11 +85,7 @@ export async function planSwitchAttach(
   };
   const errors = [
     ...findChassisGroupErrors(context, existing, options),
-    ...findTagRuleErrors(
-      session.deployment().loadedZones.get(zone),
-      existing,
-      desired.options.get(TAG_RULES_OPTION.name),
-    ),
+    ...findTagRuleErrors(state, existing, desired.options.get(TAG_RULES_OPTION.name)),
   ];
   const warnings = [...routeWarnings, ...findRouterAggregateWarnings(zone, router, options)];
   if (isUnchanged) return { edits: [attachEdit], errors, warnings };

@@ -8,6 +8,7 @@ import { shellQuote } from "#core/util/printable";
 import type { Problem } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
 import { suggestCommand } from "#core/util/suggested-commands";
+import { detectController } from "#deployment/state/controller-release";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isLoaded, isPeer } from "#deployment/state/deployment-state";
 import { getDefaultPortNames } from "../attach/port-names.ts";
@@ -182,7 +183,14 @@ function buildRequest(
       manifests.map((manifest) => [getManifestName(manifest), manifest.zones?.[zone] ?? {}]),
     );
     const attachments = listDesiredAttachments(specs);
-    const request = { zone, specs, attachments, prune, defaultGateways: session.suggestGateways(zone) };
+    const request = {
+      zone,
+      specs,
+      attachments,
+      prune,
+      defaultGateways: session.suggestGateways(zone),
+      requestsKey: detectController(state).kind === "ovn-ic-tools",
+    };
     requireKnownReferences(manifests, request, view);
     errors.push(findAttachmentErrors(request, state));
     warnings.push(findDrainWarnings(request, view));

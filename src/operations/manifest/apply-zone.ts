@@ -29,6 +29,8 @@ export interface ZoneRequest {
   readonly prune: boolean;
   /** The zone's interconnection gateways, in order of preference. */
   readonly defaultGateways: readonly GatewayPriority[];
+  /** See `AttachmentSpec.requestsKey`. */
+  readonly requestsKey?: boolean;
 }
 
 /** A router's attachment to a transit switch, as declared in the manifest. */
@@ -131,7 +133,7 @@ function applyZone(txn: NbTransaction, request: ZoneRequest): void {
  */
 function applyAttachment(
   txn: NbTransaction,
-  { zone, defaultGateways }: ZoneRequest,
+  { zone, defaultGateways, requestsKey = false }: ZoneRequest,
   { owner, router, transitSwitch, spec }: DesiredAttachment,
   isDeclared: PortMatcher,
   index: number,
@@ -165,6 +167,7 @@ function applyAttachment(
     suggested: groupName === undefined ? rotateGateways(defaultGateways, index) : [],
     options: new Map(),
     routes: false,
+    requestsKey,
   });
   if (result.isNew)
     txn.setKey("Logical_Switch_Port", result.switchPort, "external_ids", CREATOR_KEY.name, owner);

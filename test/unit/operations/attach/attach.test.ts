@@ -105,13 +105,14 @@ test("a new switch port requests the key that the controller will choose, unless
   const key = String(getInitialPortKey("ts1", "to-new-ts1"));
   const getKey = (nb: Awaited<ReturnType<typeof attach>>) =>
     nb.table("Logical_Switch_Port").index(["name"]).get("to-new-ts1")?.options.get("requested-tnl-key");
-  expect(getKey(await attach({}))).toBe(key);
+  expect(getKey(await attach({ requestsKey: true }))).toBe(key);
+  expect(getKey(await attach({ requestsKey: false }))).toBeUndefined();
 
   const nb = copyDatabase("nb", databases.nb);
   const transaction = nb.transaction();
   for (const { _uuid } of transaction.find("Logical_Switch_Port", "name", "remote"))
     transaction.setKey("Logical_Switch_Port", _uuid, "options", "requested-tnl-key", key);
   await transaction.commit();
-  await applyEdit({ fill: (txn) => void ensureAttachment(txn, SPEC) }, nb);
+  await applyEdit({ fill: (txn) => void ensureAttachment(txn, { ...SPEC, requestsKey: true }) }, nb);
   expect(getKey(nb)).toBeUndefined();
 });
