@@ -18,17 +18,6 @@ const registerPort = (transit_switch: string, tunnel_key: number): FixtureRows =
   },
 });
 
-const declareSwitchPorts = (...names: string[]): FixtureRows => ({
-  icNb: {
-    Transit_Switch: [{ name: "ts1", ports: names }],
-    Transit_Switch_Port: names.map((name) => ({ name })),
-  },
-});
-
-const declareRouterPort = (name: string): FixtureRows => ({
-  icNb: { Transit_Router: [{ name: "tr1", ports: [name] }], Transit_Router_Port: [{ name }] },
-});
-
 describe("the tunnel key of a new port", () => {
   const initial = getInitialPortKey("ts1", "p1");
 
@@ -65,17 +54,8 @@ describe("the tunnel key of a new port", () => {
     expect(allocator.allocatePortKey("ts2", "late", undefined)).not.toBeNull();
   });
 
-  it("is 1 for the only port in IC-NB if it is a switch port and IC-SB has no port", () => {
-    expect(createAllocator(declareSwitchPorts("p1")).allocatePortKey("ts1", "p1", undefined)).toBe(1);
-  });
-
-  it.each<[string, FixtureRows[]]>([
-    ["IC-SB has a port on another switch", [declareSwitchPorts("p1"), registerPort("ts2", 9)]],
-    ["IC-NB declares a second switch port", [declareSwitchPorts("p1", "p2")]],
-    ["IC-NB also declares a router port", [declareSwitchPorts("p1"), declareRouterPort("p2")]],
-    ["the only port in IC-NB is another port", [declareSwitchPorts("p2")]],
-    ["the only port in IC-NB is a router port", [declareRouterPort("p1")]],
-  ])("comes from the hash if %s", (_, rows) => {
-    expect(createAllocator(...rows).allocatePortKey("ts1", "p1", undefined)).toBe(initial);
+  it("comes from the hash even for the first port of a deployment", () => {
+    const icNb = { Transit_Switch: [{ name: "ts1", ports: ["p1"] }], Transit_Switch_Port: [{ name: "p1" }] };
+    expect(createAllocator({ icNb }).allocatePortKey("ts1", "p1", undefined)).toBe(initial);
   });
 });

@@ -1,10 +1,12 @@
 import { describe } from "vitest";
+import { getInitialPortKey } from "#core/sync/plan/index";
 import { transitRouterPortReconciler } from "#core/sync/reconcilers/ports/transit-router-ports";
 import { transitSwitchPortReconciler } from "#core/sync/reconcilers/ports/transit-switch-ports";
 import type { FixtureRow, FixtureRows } from "#test/harness/memory/memory-zone";
 import { fixtureUuid } from "#test/harness/memory/memory-zone";
 import { itPlans, mergeRows, twoZones } from "../support/table-tests.ts";
 
+const TSP1_KEY = getInitialPortKey("ts1", "tsp1");
 const chassis: FixtureRows = {
   sb: {
     Encap: [{ _uuid: "e1", type: "geneve", ip: "172.16.0.1" }],
@@ -55,7 +57,7 @@ describe("an IC-NB transit switch port", () => {
     {
       name: "without a chassis is registered by the leader",
       given: mergeRows(twoZones(), transitSwitchPort()),
-      operations: [`${expectedSwitchBinding('""')}, availability_zone=az1, tunnel_key=1 (leader)`],
+      operations: [`${expectedSwitchBinding('""')}, availability_zone=az1, tunnel_key=${TSP1_KEY} (leader)`],
     },
     {
       name: "without a chassis is not registered by a non-leader",
@@ -66,7 +68,7 @@ describe("an IC-NB transit switch port", () => {
       name: "is registered by the zone that has its chassis",
       given: mergeRows(twoZones(), transitSwitchPort({ chassis: "gw1" }), chassis),
       leader: false,
-      operations: [`${expectedSwitchBinding("gw1")}, availability_zone=az1, tunnel_key=1`],
+      operations: [`${expectedSwitchBinding("gw1")}, availability_zone=az1, tunnel_key=${TSP1_KEY}`],
     },
     {
       name: "becomes a switch port once it is registered",
