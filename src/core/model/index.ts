@@ -155,6 +155,7 @@ export {
   isIcNbManagedPort,
   isLocalChassis,
   isPortLinkChanged,
+  isRegisteredLinkChanged,
   isTransitPort,
   listAttachedRouters,
   listAttachedTransitSwitches,

@@ -22,6 +22,8 @@ export interface ChangeBatchContext {
     table: T,
     uuid: string,
   ): RowOf<D, T> | undefined;
+  /** Returns the updated and deleted rows of a table, as they were before the batch of changes. */
+  listOldRows<D extends DatabaseName, T extends TableOf<D>>(database: D, table: T): RowOf<D, T>[];
 }
 
 /** Returns the old and new versions of a changed row. A version that does not exist is omitted. */

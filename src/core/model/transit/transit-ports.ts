@@ -14,7 +14,7 @@ import {
   TRANSIT_SWITCH_PORT_OPTION,
 } from "../../schema/keys/index.ts";
 import type { LogicalRouter, LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "../../schema/nb.ts";
-import { joinKey } from "../tables/keys.ts";
+import { groupByKeys } from "../../util/group-by.ts";
 import { memoizeByIdentity, memoizePerPass } from "../tables/memoize.ts";
 import type { ChangeBatchContext, RowChange } from "../tables/row-changes.ts";
 import {
@@ -71,18 +71,29 @@ export function resolveOwnTransitPort(view: ZoneView, binding: IcPortBinding): T
  * same transit switch as the IC-SB port. This check is needed because any zone can write an IC-SB row that
  * has the name of a local port. Without the check, such a row could make the router learn routes through an
  * unrelated port.
+ *
+ * NB determines the router. The port's `router-id` is outdated after a restore of NB, and another client can keep
+ * reverting it, so its value matters only as the proof that a row of another zone describes a local port.
  */
 export function resolveTransitPort(view: ZoneView, binding: IcPortBinding): TransitPort | undefined {
-  if (binding.type === "transit-router-port") return undefined;
   const routerId = PORT_ROUTER_KEY.get(binding);
-  const router = view.nb.Logical_Router.get(routerId);
+  if (binding.type === "transit-router-port" || routerId === undefined) return undefined;
   const switchPort = view.nbIndexes.switchPortByName.get(binding.logical_port);
-  if (router === undefined || switchPort?.type !== "router") return undefined;
-  const parentSwitch = view.nbIndexes.switchByPort.get(switchPort._uuid);
-  if (TRANSIT_SWITCH_KEY.get(parentSwitch) !== binding.transit_switch) return undefined;
-  const routerPort = view.nbIndexes.routerPortByName.get(ROUTER_PORT_OPTION.get(switchPort));
-  if (routerPort === undefined) return undefined;
-  return { binding, transitSwitch: binding.transit_switch, routerPort, router };
+  if (switchPort?.type !== "router") return undefined;
+  if (findMarkedTransitSwitch(view, switchPort) !== binding.transit_switch) return undefined;
+  const link = findLinkedRouter(view, switchPort);
+  if (link === undefined || (link.router._uuid !== routerId && !view.isOwnRow(binding))) return undefined;
+  return { binding, transitSwitch: binding.transit_switch, routerPort: link.routerPort, router: link.router };
+}
+
+/** Returns the router port that a switch port names, and its router. */
+function findLinkedRouter(
+  { nbIndexes }: ZoneView,
+  switchPort: LogicalSwitchPort | undefined,
+): Pick<TransitPort, "routerPort" | "router"> | undefined {
+  const routerPort = nbIndexes.routerPortByName.get(ROUTER_PORT_OPTION.get(switchPort));
+  const router = routerPort && nbIndexes.routerByPort.get(routerPort._uuid);
+  return routerPort && router && { routerPort, router };
 }
 
 /**
@@ -105,14 +116,40 @@ export function affectsRoutes(change: RowChange<IcPortBinding>): boolean {
   return columns.some((column) => isColumnChanged(change, column));
 }
 
+/** Returns a router's registered ports by transit switch. Each list is sorted by name. */
+const groupTransitPorts = memoizePerPass((view: ZoneView, uuid: Uuid): ReadonlyMap<string, TransitPort[]> => {
+  const ports = listCandidateBindings(view, view.nb.Logical_Router.get(uuid)?.ports ?? [])
+    .flatMap((binding) => resolveOwnTransitPort(view, binding) ?? [])
+    .filter(({ router }) => router._uuid === uuid)
+    .sort((a, b) => (a.binding.logical_port < b.binding.logical_port ? -1 : 1));
+  return groupByKeys(ports, ({ transitSwitch }) => [transitSwitch]);
+});
+
+/**
+ * Returns IC-SB ports that include those of some router ports. A router can have thousands of ports, and a zone
+ * thousands of IC-SB ports, so the search uses the shorter list.
+ */
+function listCandidateBindings(
+  view: ZoneView,
+  routerPorts: LogicalRouter["ports"],
+): readonly IcPortBinding[] {
+  const { portByZone, portByName } = view.icSbIndexes;
+  if (portByZone.count(view.zone) < routerPorts.length) return portByZone.find(view.zone);
+  return view.nb.Logical_Router_Port.follow(routerPorts)
+    .flatMap(({ name }) => view.nbIndexes.switchPortByRouterPort.find(name))
+    .flatMap(({ name }) => portByName.find(name));
+}
+
+const NO_PORTS: readonly TransitPort[] = [];
+
 /** Returns a router's ports on a transit switch, sorted by name. */
-export const listTransitPorts = memoizePerPass(
-  (view: ZoneView, router: LogicalRouter, transitSwitch: string): readonly TransitPort[] => {
-    const bindings = view.icSbIndexes.portByRouterAndSwitch.find(joinKey(router._uuid, transitSwitch));
-    const ports = [...bindings].flatMap((binding) => resolveOwnTransitPort(view, binding) ?? []);
-    return ports.sort((a, b) => (a.binding.logical_port < b.binding.logical_port ? -1 : 1));
-  },
-);
+export function listTransitPorts(
+  view: ZoneView,
+  router: LogicalRouter,
+  transitSwitch: string,
+): readonly TransitPort[] {
+  return groupTransitPorts(view, router._uuid).get(transitSwitch) ?? NO_PORTS;
+}
 
 /**
  * Checks whether a router port is connected to a transit switch. A port counts as connected even before its
@@ -151,48 +188,61 @@ function isRegistrationPending(
 /**
  * Checks whether a router port is the peer of a switch port that is registered in IC-SB. The router port may
  * already have been deleted.
+ *
+ * @param batch also considers the switch ports as they were before these changes
  */
-export function hasRegisteredPeer(view: ZoneView, port: LogicalRouterPort): boolean {
-  return [...view.nbIndexes.switchPortByRouterPort.find(port.name)].some((switchPort) =>
+export function hasRegisteredPeer(
+  view: ZoneView,
+  port: LogicalRouterPort,
+  batch?: ChangeBatchContext,
+): boolean {
+  const former = batch && groupFormerPeers(batch).get(port.name);
+  return [...view.nbIndexes.switchPortByRouterPort.find(port.name), ...(former ?? [])].some((switchPort) =>
     view.icSbIndexes.portByName.has(switchPort.name),
   );
 }
 
-/**
- * Returns the transit switches on which a router has ports, according to IC-SB. The router may already have
- * been deleted from NB.
- */
-export function listAttachedTransitSwitches(view: ZoneView, router: Uuid): string[] {
-  const bindings = [...view.icSbIndexes.portByRouter.find(router)];
-  return [...new Set(bindings.map((binding) => binding.transit_switch))];
-}
+const groupFormerPeers = memoizeByIdentity((batch: ChangeBatchContext) =>
+  groupByKeys(batch.listOldRows("nb", "Logical_Switch_Port"), (port) => [ROUTER_PORT_OPTION.get(port)]),
+);
 
+/**
+ * Returns the transit switches on which a router has registered ports, according to NB or to the `router-id` in
+ * IC-SB. The router may already have been deleted from NB.
+ */
+export const listAttachedTransitSwitches = memoizePerPass(
+  (view: ZoneView, router: Uuid): readonly string[] => {
+    const recorded = view.icSbIndexes.portByRouter.find(router).map((binding) => binding.transit_switch);
+    return [...new Set([...recorded, ...groupTransitPorts(view, router).keys()])];
+  },
+);
+
+/** Returns a router's ports on all transit switches. */
 export function listRouterTransitPorts(view: ZoneView, router: LogicalRouter): TransitPort[] {
-  const switches = listAttachedTransitSwitches(view, router._uuid);
-  return switches.flatMap((name) => listTransitPorts(view, router, name));
+  return [...groupTransitPorts(view, router._uuid).values()].flat();
 }
 
-/**
- * Returns the UUIDs of the local routers that have an IC-SB port on a transit switch. The result can include
- * routers that have already been deleted from NB.
- */
+/** Returns the UUIDs of the local routers that have an IC-SB port on a transit switch. */
 export const listAttachedRouters = memoizePerPass(
   (view: ZoneView, transitSwitch: string): readonly string[] => {
     const bindings = view.icSbIndexes.portBySwitch.find(transitSwitch);
-    return [...new Set(bindings.flatMap((binding) => findLocalRouterIds(view, binding)))];
+    const uuids = new Set(bindings.flatMap((binding) => findLocalRouterIds(view, binding)));
+    return [...uuids].filter((uuid) => view.nb.Logical_Router.get(uuid) !== undefined);
   },
 );
 
 /**
- * Looks up the router of an IC-SB port. Returns a list that contains the router's UUID, or an empty list if
- * the router is not in this zone. The lookup also succeeds if the port is still registered under the zone's
- * former name.
+ * Returns the UUIDs of the local routers that an IC-SB port can affect: the router that its `router-id` names, which
+ * may have been deleted, and the router to which NB connects the port. Normally they are the same. The lookup also
+ * succeeds if the port is still registered under the zone's former name.
  */
 export function findLocalRouterIds(view: ZoneView, binding: IcPortBinding): string[] {
   const id = PORT_ROUTER_KEY.get(binding);
   if (id === undefined) return [];
-  const isOwned = binding.availability_zone === view.zone || view.nb.Logical_Router.get(id) !== undefined;
-  return isOwned ? [id] : [];
+  if (!view.isOwnRow(binding)) return view.nb.Logical_Router.get(id) === undefined ? [] : [id];
+  const linked = findLinkedRouter(view, view.nbIndexes.switchPortByName.get(binding.logical_port))?.router
+    ._uuid;
+  return linked === undefined || linked === id ? [id] : [id, linked];
 }
 
 /** Checks whether a switch port was added or deleted, or changed its name, type or peer. */
@@ -204,10 +254,24 @@ export function isPortLinkChanged(change: RowChange<LogicalSwitchPort>): boolean
   );
 }
 
-/** Returns the local router, if any, that IC-SB records as the peer of a switch port. */
+/** Checks whether `isPortLinkChanged` is true for a switch port that this zone has registered in IC-SB. */
+export function isRegisteredLinkChanged(change: RowChange<LogicalSwitchPort>, view: ZoneView): boolean {
+  return (
+    isPortLinkChanged(change) &&
+    oldAndNewRows(change).some((port) => findOwnBinding(view, port) !== undefined)
+  );
+}
+
+function findOwnBinding(view: ZoneView, port: LogicalSwitchPort): IcPortBinding | undefined {
+  return view.icSbIndexes.portByName.find(port.name).find((binding) => view.isOwnRow(binding));
+}
+
+/** Returns the local routers that a registered switch port can affect. The row may be an old version of the port. */
 function findPeerRouterIds(view: ZoneView, port: LogicalSwitchPort): string[] {
   const binding = view.icSbIndexes.portByName.get(port.name);
-  return binding === undefined ? [] : findLocalRouterIds(view, binding);
+  if (binding === undefined) return [];
+  const linked = findLinkedRouter(view, port)?.router._uuid;
+  return [...findLocalRouterIds(view, binding), ...(linked === undefined ? [] : [linked])];
 }
 
 /**
@@ -244,8 +308,8 @@ export function findRoutersAffectedBySwitch(
 }
 
 /**
- * Finds the switch ports that are connected to a router port, and returns the router UUIDs that are stored in
- * their IC-SB bindings. Normally the result identifies the router that owns the router port.
+ * Finds the registered switch ports that are connected to a router port, and returns the UUIDs of the routers that
+ * they can affect. Normally the result identifies the router that owns the router port.
  */
 export function findRouterIdsByRouterPort(view: ZoneView, port: LogicalRouterPort): string[] {
   const switchPorts = view.nbIndexes.switchPortByRouterPort.find(port.name);

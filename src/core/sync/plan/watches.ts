@@ -81,6 +81,12 @@ export class ChangeBatch<S extends OvsSchema> implements ChangeBatchContext {
     return this.#index().get(uuid) as RowOf<D, T> | undefined;
   }
 
+  listOldRows<D extends DatabaseName, T extends TableOf<D>>(database: D, table: T): RowOf<D, T>[] {
+    // The cast is safe, because the changes belong to the requested table.
+    const changes = (database === this.database ? this.getChanges(table) : []) as RowChange<RowOf<D, T>>[];
+    return changes.map(({ old }) => old).filter((row) => row !== null);
+  }
+
   #index(): Map<string, UntypedRow | undefined> {
     this.#rows ??= new Map(
       this.#changes.map((change) => [change.uuid, (change.old ?? undefined) as UntypedRow | undefined]),

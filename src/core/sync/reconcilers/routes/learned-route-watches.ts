@@ -60,14 +60,15 @@ export const LEARNED_ROUTE_WATCHES: Reconciler["watches"] = {
   nb: {
     NB_Global: keysForChangedZoneOptions,
     Logical_Router: keysForChangedRouter,
-    Logical_Router_Port: (change, view) =>
+    Logical_Router_Port: (change, view, batch) =>
       oldAndNewRows(change).flatMap((port) => {
         const router = view.nbIndexes.routerByPort.get(port._uuid);
         // The port's IC-SB binding may still refer to a different router, so requeue that router's routes
         // too.
         const peerKeys = findRouterIdsByRouterPort(view, port).map((uuid) => keysForRouter(view, uuid));
         if (router === undefined) return peerKeys;
-        const affectsAllRoutes = hasRegisteredPeer(view, port) || hasRouteGuard(view, router, "connected");
+        const affectsAllRoutes =
+          hasRegisteredPeer(view, port, batch) || hasRouteGuard(view, router, "connected");
         return affectsAllRoutes ? [...peerKeys, keysForRouter(view, router._uuid)] : peerKeys;
       }),
     Logical_Router_Static_Route: keysForChangedStaticRoute,
@@ -282,7 +283,7 @@ const keysForSwitch = memoizePerPass((view: ZoneView, uuid: Uuid, transitSwitch:
  * `keysForRouter` omits these keys.
  */
 function keysForDetachedSwitch(view: ZoneView, uuid: Uuid, transitSwitch: string): Iterable<string>[] {
-  const isOn = view.icSbIndexes.portByRouterAndSwitch.has(joinKey(uuid, transitSwitch));
+  const isOn = listAttachedTransitSwitches(view, uuid).includes(transitSwitch);
   return isOn || !isLearningEnabled(view) ? [] : [keysForSwitch(view, uuid, transitSwitch)];
 }
 
@@ -298,7 +299,7 @@ function keysForChangedRouter(
   const ports = symmetricDifference(old.ports, now.ports);
   const transit = ports.some((uuid) => {
     const port = view.nb.Logical_Router_Port.get(uuid) ?? batch.getOldRow("nb", "Logical_Router_Port", uuid);
-    return port !== undefined && hasRegisteredPeer(view, port);
+    return port !== undefined && hasRegisteredPeer(view, port, batch);
   });
   if (transit || (ports.length > 0 && hasRouteGuard(view, now, "connected")))
     return [keysForRouter(view, now._uuid)];

@@ -232,11 +232,17 @@ export function isOwnRoute(view: ZoneView, router: Uuid, route: Route): boolean 
   return routerId === undefined ? route.availability_zone === view.zone : routerId === router;
 }
 
-function checkNotOwnRoute({ view, port: { router }, route }: RouteOffer): RouteRejection | null {
-  if (isOwnRoute(view, router._uuid, route)) return { reason: "own-route", decidedBy: routerRef(router) };
+function checkNotOwnRoute({ view, port, route, nexthop }: ParsedOffer): RouteRejection | null {
+  const { router } = port;
   const routerId = ROUTE_ROUTER_KEY.get(route);
   if (routerId !== undefined && !isUuid(routerId.toLowerCase())) return { reason: "invalid-router-id" };
-  return null;
+  // After a restore of NB, the zone's routes name routers that no longer exist. The next hop still identifies the router.
+  const isOwn =
+    isOwnRoute(view, router._uuid, route) ||
+    (route.availability_zone === view.zone &&
+      view.nb.Logical_Router.get(routerId) === undefined &&
+      checkNexthopNotOwn(view, port, nexthop) !== null);
+  return isOwn ? { reason: "own-route", decidedBy: routerRef(router) } : null;
 }
 
 function checkRouteTable({ port: { routerPort }, route }: CopiedOffer): RouteRejection | null {

@@ -2,14 +2,19 @@
 import type { RowChange, RowOf, ZoneView } from "#core/model/index";
 import {
   defineIndexes,
+  findLocalRouterIds,
   getLearnedRouteSource,
+  hasRegisteredPeer,
   isColumnChanged,
   isOptionChanged,
+  isRegisteredLinkChanged,
   listLoadBalancerUuids,
+  oldAndNewRows,
+  symmetricDifference,
 } from "#core/model/index";
-import { AGGREGATE_OPTION, PORT_ROUTER_KEY, USABLE_ONLY_OPTION } from "#core/schema/keys/index";
+import { AGGREGATE_OPTION, USABLE_ONLY_OPTION } from "#core/schema/keys/index";
 import type { ControllerView } from "#core/sync/plan/controller-view";
-import type { MonitorCondition } from "#core/sync/plan/index";
+import type { ConditionWatches, MonitorCondition } from "#core/sync/plan/index";
 import {
   identityWatches,
   isRelevantPortChange,
@@ -130,14 +135,28 @@ export function* listAttachedSwitchNames(view: ZoneView): Generator<string, void
  */
 const MAX_LOAD_BALANCER_CLAUSES = 500;
 
+/** The watches for the NB changes that can connect a registered port to another router. */
+const routerLinkWatches = {
+  Logical_Switch_Port: isRegisteredLinkChanged,
+  Logical_Router_Port: (change, view) =>
+    isColumnChanged(change, "name") && oldAndNewRows(change).some((port) => hasRegisteredPeer(view, port)),
+  Logical_Router: (change, view) =>
+    view.nb.Logical_Router_Port.follow(symmetricDifference(change.old?.ports, change.new?.ports)).some(
+      (port) => hasRegisteredPeer(view, port),
+    ),
+} satisfies ConditionWatches["nb"];
+
 const nbLoadBalancerCondition: MonitorCondition = {
   database: "nb",
   table: "Load_Balancer",
   byUuid: true,
   watches: {
     nb: {
-      Logical_Router: (change) =>
-        isColumnChanged(change, "load_balancer") || isColumnChanged(change, "load_balancer_group"),
+      ...routerLinkWatches,
+      Logical_Router: (change, view) =>
+        isColumnChanged(change, "load_balancer") ||
+        isColumnChanged(change, "load_balancer_group") ||
+        routerLinkWatches.Logical_Router(change, view),
       Load_Balancer_Group: (change) => isColumnChanged(change, "load_balancer"),
       ...identityWatches.nb,
     },
@@ -159,7 +178,7 @@ const sbLearnedRouteCondition: MonitorCondition = {
       Datapath_Binding: (change) =>
         isColumnChanged(change, "nb_uuid") || isColumnChanged(change, "external_ids"),
     },
-    nb: { ...identityWatches.nb },
+    nb: { ...routerLinkWatches, ...identityWatches.nb },
     icSb: { Port_Binding: isAttachedRouterChanged, ...identityWatches.icSb },
   },
   where: (view) => {
@@ -175,7 +194,9 @@ const sbLearnedRouteCondition: MonitorCondition = {
 
 function isAttachedRouterChanged(change: RowChange<RowOf<"icSb", "Port_Binding">>, view: ZoneView): boolean {
   if (![change.old, change.new].some((row) => row?.availability_zone === view.zone)) return false;
-  return isColumnChanged(change, "availability_zone") || isColumnChanged(change, "external_ids");
+  return (["availability_zone", "external_ids", "logical_port"] as const).some((column) =>
+    isColumnChanged(change, column),
+  );
 }
 
 /** Returns the UUIDs of the local routers that have a port on a transit switch. */
@@ -184,7 +205,7 @@ function listAttachedRouterIds(view: ControllerView): string[] {
     (uuid) => view.icSb.Port_Binding.get(uuid) ?? [],
   );
   const bindings = view.zone === null ? [] : [...view.icSbIndexes.portByZone.find(view.zone), ...reassigned];
-  return [...new Set(bindings.flatMap((row) => PORT_ROUTER_KEY.get(row) ?? []))];
+  return [...new Set(bindings.flatMap((row) => findLocalRouterIds(view, row)))];
 }
 
 /**
