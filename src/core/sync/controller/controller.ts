@@ -145,7 +145,7 @@ export class Controller {
     this.#handover = new ZoneHandover({
       connections: this.connections,
       zoneLock: this.#locks.zoneLock,
-      handlesGatewayFailover: failover !== undefined,
+      handlesGatewayFailover: failover !== undefined && this.view.mode === "daemon",
       isUsable: (name) => this.#isUsable(name),
       listForeignDatabases: () => this.#foreignGuard.listReplacedDatabases(),
       describeCertificateProblem: () =>
@@ -394,6 +394,9 @@ export class Controller {
   #failoverRole(): FailoverRole {
     if (this.#foreignGuard.problem !== null) return "off";
     if (this.#isStopped || !this.#isUsable("sb") || !this.#isUsable("icSb")) return "off";
+    // A single pass requires all four databases, so its scheduler writes the moves unless it is suspended.
+    if (this.view.mode !== "daemon")
+      return this.state === "active" && this.scheduler.isBlocked ? "active" : "off";
     return this.#locks.ownsZone ? "active" : "standby";
   }
 

@@ -13,7 +13,7 @@
  * - The grace timer of a port without a gateway. The run waits up to 5 s, and the routes stay meanwhile.
  * - Conflict dampening and duplicate zone detection. Each run repeats a write that a daemon would only delay.
  * - Backoff, bisection and insertion tracking. The run waits for three failures.
- * - Lock timers, the handover and the failover queue. They end with the connection, or are not used.
+ * - Lock timers, the handover and the failover queue. They end with the connection, or with the run's last write.
  *
  * State that is lost, as it is when a daemon restarts:
  * - Reassigned rows, and the zone's previous name. The run keeps the learned routes and reports the rows,
@@ -191,8 +191,7 @@ class SyncPass {
       ...this.#planning,
       mode,
       cronInterval,
-      // The failover rules are for a controller that has lost a database, whereas a pass requires all four.
-      rules: { ...CONTROLLER_RULES, failover: undefined },
+      rules: CONTROLLER_RULES,
       onCommitted: (transaction) => this.#transactions.push(transaction),
       onHandover: this.#warn,
       onStatusError: this.#warn,

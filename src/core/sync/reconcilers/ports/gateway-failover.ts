@@ -14,6 +14,7 @@ import {
   findRouterIdByDatapath,
   isColumnChanged,
   isIcNbManagedPort,
+  joinKey,
   oldAndNewRows,
   parseRedirectPortName,
 } from "#core/model/index";
@@ -53,9 +54,11 @@ export const gatewayMoveReconciler: FailoverReconciler = {
   target(name, view) {
     const location = locatePort(view, name);
     if (location === null) return null;
+    // A recreated row needs the same chassis again, as the bindings do that ovn-northd recreates after a restore of NB.
+    const identify = (chassis: string | null | undefined) => joinKey(location.row._uuid, chassis ?? "");
     return location.kind === "local"
-      ? { source: "sb", value: location.redirect.chassis ?? "" }
-      : { source: "icSb", value: location.chassis?._uuid ?? "" };
+      ? { source: "sb", value: identify(location.redirect.chassis) }
+      : { source: "icSb", value: identify(location.chassis?._uuid) };
   },
   plan(name, view, plan) {
     const location = locatePort(view, name);
@@ -140,12 +143,12 @@ function locatePort(view: ZoneView, name: string): PortLocation | null {
     return chassis === undefined ? null : { kind: "remote", row: southbound, chassis };
   }
 
-  // The router UUID in the IC-SB binding shows whether the binding belongs to this zone, even if the zone's
-  // name is unknown.
+  // If the zone's name is unknown, the router UUID in the IC-SB binding shows whether the binding belongs to this
+  // zone. Otherwise the UUID must not matter, because it is outdated after a restore of NB.
   const routerId = findPeerRouterId(view, southbound);
-  const isOwnRouter = routerId !== undefined && routerId === PORT_ROUTER_KEY.get(binding);
+  const isOwnPort = isOwnZone || (isZoneUnknown && routerId === PORT_ROUTER_KEY.get(binding));
   const redirect = findRedirectBinding(view, PEER_OPTION.get(southbound) ?? "");
-  if (redirect === undefined || !isOwnRouter || !(isOwnZone || isZoneUnknown)) return null;
+  if (redirect === undefined || routerId === undefined || !isOwnPort) return null;
   return { kind: "local", row: binding, redirect };
 }
 

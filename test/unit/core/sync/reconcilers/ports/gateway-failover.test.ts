@@ -1,5 +1,6 @@
 // The reconcilers that move ports between gateways with only SB and IC-SB.
 import { describe, expect, test } from "vitest";
+import { joinKey } from "#core/model/index";
 import { gatewayMoveReconciler, newGatewayReconciler } from "#core/sync/reconcilers/ports/gateway-failover";
 import type { FixtureRow, FixtureRows } from "#test/harness/memory/memory-zone";
 import { createZoneView, fixtureUuid } from "#test/harness/memory/memory-zone";
@@ -99,7 +100,15 @@ describe("gateway moves", () => {
       given: localPort({ gateway: "gw1" }, { encap: "gw1" }),
     },
     { name: "a port of another zone is not published", given: localPort({ availability_zone: "az2" }) },
-    { name: "a port of another router is not published", given: localPort({ external_ids: {} }) },
+    {
+      name: "a move is published although a restore of NB has outdated the port's router-id",
+      given: localPort({ external_ids: { "router-id": fixtureUuid("nb", "Logical_Router", "old") } }),
+      operations: PUBLISHED,
+    },
+    {
+      name: "a port of another router is not published while NB is unread",
+      given: localPort({ external_ids: {} }, {}, WITHOUT_NB),
+    },
     {
       name: "a port without a chassisredirect binding is not published",
       given: localPort({}, { logical_port: "other" }),
@@ -149,16 +158,16 @@ describe("gateway moves", () => {
     { name: "a zone without a name moves no port", given: remotePort({}, {}, UNNAMED) },
   ]);
 
-  test("the target of a port is its new chassis, in the database that decides it", () => {
+  test("the target of a port is its row and its new chassis, in the database that decides the chassis", () => {
     const getTarget = (name: string, rows: FixtureRows) =>
       gatewayMoveReconciler.target(name, createZoneView(rows));
     expect(getTarget("p1", localPort())).toEqual({
       source: "sb",
-      value: fixtureUuid("sb", "Chassis", "gw1"),
+      value: joinKey(fixtureUuid("icSb", "Port_Binding", "p1"), fixtureUuid("sb", "Chassis", "gw1")),
     });
     expect(getTarget("p2", remotePort())).toEqual({
       source: "icSb",
-      value: fixtureUuid("sb", "Chassis", "gw2"),
+      value: joinKey(fixtureUuid("sb", "Port_Binding", "p2"), fixtureUuid("sb", "Chassis", "gw2")),
     });
     expect(getTarget("p9", remotePort())).toBeNull();
   });
