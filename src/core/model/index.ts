@@ -132,6 +132,11 @@ export {
 } from "./transit/datapaths.ts";
 export { summarizeMissingDatapaths } from "./transit/missing-datapaths.ts";
 export {
+  findFormerSwitchUuid,
+  formatSwitchIdentity,
+  listLeftoverPorts,
+} from "./transit/recreated-switches.ts";
+export {
   describeDuplicateTransitMarker,
   findContendedTransitRouter,
   findContendedTransitSwitch,

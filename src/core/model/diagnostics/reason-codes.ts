@@ -113,6 +113,7 @@ export const REASON_CODES = {
   "port-address-invalid": "The remote port has an invalid address.",
   "port-address-taken": "The remote port has the same address as another port.",
   "too-many-ports": "The remote zone exceeds this zone's port limit.",
+  "port-withdrawn": "The port belongs to a deleted transit switch whose name was reused.",
   "no-port-binding": "The port has no usable SB Port_Binding.",
   "no-router-port": "The transit switch port has no router-port option.",
   "router-port-missing": "The router port in options:router-port does not exist.",

@@ -70,6 +70,10 @@ export const VXLAN_MODE_KEY = switchConfig.boolean("ic-vxlan_mode", "none");
 /** The VNI of the EVPN to which the switch belongs. */
 export const EVPN_VNI_KEY = switchConfig.string("dynamic-routing-vni", "none");
 
+const switchIds = defineColumn<LogicalSwitch, "external_ids">("external_ids");
+/** The UUIDs of IC_NB_Global and of the Transit_Switch that the switch represents, separated by a slash. */
+export const SWITCH_IDENTITY_KEY = switchIds.string("interconn-ts-identity");
+
 const switchPortOptions = defineColumn<LogicalSwitchPort, "options">("options");
 /** The name of the router port to which a port of type `router` is connected. */
 export const ROUTER_PORT_OPTION = switchPortOptions.string("router-port", "none");
@@ -92,6 +96,8 @@ const switchPortIds = defineColumn<LogicalSwitchPort, "external_ids">("external_
 export const ENCAP_MARKER_KEY = switchPortIds.string("ic-encap-ip");
 /** The tunnel key for which the controller has made ovn-controller refresh the flows of the port's router port. */
 export const REFRESHED_KEY = switchPortIds.string("interconn-refreshed-key");
+/** Marks a port that the controller has withdrawn. The value is the UUID of the port's deleted Transit_Switch. */
+export const WITHDRAWN_KEY = switchPortIds.string("interconn-withdrawn");
 /** The name that OpenStack shows for the port. Neutron writes it. */
 export const NEUTRON_PORT_NAME_KEY = switchPortIds.string("neutron:port_name");
 

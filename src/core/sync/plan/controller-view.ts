@@ -8,6 +8,7 @@ import type { ZoneViewOptions } from "#core/model/zone/zone-view";
 import { GraceTimers } from "./grace-timers.ts";
 import { ReassignedRowTracker } from "./reassigned-rows.ts";
 import { RefreshedPortTracker } from "./refreshed-ports.ts";
+import { ReplacedSwitchTracker } from "./replaced-switches.ts";
 
 /** Scheduler state that affects reconciliation. */
 export interface ReconcileContext {
@@ -66,6 +67,8 @@ export class ControllerView extends ZoneView {
   readonly reassignedRows = new ReassignedRowTracker();
   /** The ports whose flows have been refreshed since their tunnel key last changed. */
   readonly refreshedPorts = new RefreshedPortTracker();
+  /** The transit switches that were replaced in one update. The controller keeps this tracker up to date. */
+  readonly replacedSwitches = new ReplacedSwitchTracker();
   /**
    * Whether the monitor conditions also select every IC-SB row that has an owner, so that the controller finds
    * all misowned rows. The controller keeps this flag up to date.

@@ -20,6 +20,7 @@ import { learnedRouteReconciler } from "./routes/learned-routes.ts";
 import { sequenceNumberReconciler } from "./sequence-numbers/sequence-numbers.ts";
 import { serviceMonitorReconciler } from "./service-monitors/service-monitors.ts";
 import { transitRouterReconciler } from "./transit-routers/transit-routers.ts";
+import { switchIdentityReconciler } from "./transit-switches/switch-identities.ts";
 import { transitSwitchReconciler } from "./transit-switches/transit-switches.ts";
 
 /** The reconcilers that write routes. They depend on a port's gateway only with `ic-route-usable-only`. */
@@ -46,10 +47,12 @@ export const RECONCILERS: readonly Reconciler[] = [
 
 /**
  * This controller's reconcilers and monitor conditions. The reconcilers implement the behavior of OVN's
- * ovn-ic, refresh outdated flows, support RBAC, and record the local chassis and the UUIDs of the IC databases.
+ * ovn-ic, refresh outdated flows, support RBAC, and record the local chassis and the UUIDs of the IC databases and transit switches.
  */
 export const CONTROLLER_RULES: ControllerRules = {
   reconcilers: [
+    // A port that is registered first would look like a port of the deleted switch.
+    switchIdentityReconciler,
     ...RECONCILERS,
     flowRefreshReconciler,
     chassisReservationReconciler,

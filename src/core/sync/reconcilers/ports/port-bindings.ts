@@ -29,13 +29,14 @@ import {
   TRANSIT_SWITCH_KEY,
   TRANSIT_SWITCH_PORT_OPTION,
   TUNNEL_KEY_OPTION,
+  WITHDRAWN_KEY,
 } from "#core/schema/keys/index";
 import type { LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import type { PortBinding } from "#core/schema/sb";
 import type { ControllerView } from "#core/sync/plan/controller-view";
 import type { DesiredRow, Plan, Reconciler } from "#core/sync/plan/index";
 import { ALL_KEYS, reconcileRows, updateRow } from "#core/sync/plan/index";
-import { reportReclaimedRow } from "../shared/diagnostics.ts";
+import { prefixWithZone, reportReclaimedRow } from "../shared/diagnostics.ts";
 import { createKeyListMapper } from "../shared/quota.ts";
 import {
   findPeerRouterId,
@@ -319,6 +320,12 @@ function planLocalPort(
       binding,
       `the port is on ${transitSwitch} in this zone`,
     );
+  }
+  if (WITHDRAWN_KEY.has(port)) {
+    const text = `port ${port.name} is withdrawn, because it belongs to a deleted transit switch with the name ${transitSwitch}`;
+    plan.finding?.(prefixWithZone(view, { reason: "port-withdrawn", text, subject: switchPortRef(port) }));
+    deleteBinding(plan, binding, `port-bindings: ${text}`);
+    return;
   }
   const southbound = view.sbIndexes.portByName.get(port.name);
   reportPortMisconfiguration(view, plan, port, southbound);

@@ -1,0 +1,55 @@
+/**
+ * Detects a transit switch that was deleted and created again under the same name while the zone was behind.
+ *
+ * A controller that sees the deletion deletes the zone's copy with its ports. A zone that has missed it would keep the
+ * old tenant's routers on the new switch. Each copy therefore records which Transit_Switch row it represents.
+ */
+import {
+  SWITCH_IDENTITY_KEY,
+  TRANSIT_SWITCH_PORT_OPTION,
+  TUNNEL_KEY_OPTION,
+  WITHDRAWN_KEY,
+} from "../../schema/keys/index.ts";
+import type { LogicalSwitchPort } from "../../schema/nb.ts";
+import { isIcDatabaseReplaced } from "../recovery/ic-database-reset.ts";
+import type { ZoneView } from "../zone/zone-view.ts";
+import { findSwitchForTransitSwitch } from "./transit-claims.ts";
+import { resolveTransitPort } from "./transit-ports.ts";
+
+/** Returns the value of `SWITCH_IDENTITY_KEY` for a transit switch, or undefined if IC-NB lacks one of its parts. */
+export function formatSwitchIdentity(view: ZoneView, transitSwitch: string): string | undefined {
+  const global = view.icNb.IC_NB_Global.first();
+  const row = view.icNbIndexes.transitSwitchByName.get(transitSwitch);
+  return global && row && `${global._uuid}/${row._uuid}`;
+}
+
+/**
+ * Returns the UUID of the deleted transit switch that the zone's copy still represents, or undefined if the copy is
+ * current. A record from another IC-NB proves nothing, because a restore or a reset gives every switch a new UUID.
+ */
+export function findFormerSwitchUuid(view: ZoneView, transitSwitch: string): string | undefined {
+  const recorded = SWITCH_IDENTITY_KEY.get(findSwitchForTransitSwitch(view, transitSwitch));
+  const current = formatSwitchIdentity(view, transitSwitch);
+  if (recorded === undefined || current === undefined || recorded === current) return undefined;
+  const [database, uuid] = recorded.split("/");
+  return current.startsWith(`${database}/`) ? uuid : undefined;
+}
+
+/** Lists the ports that the zone had registered on a deleted switch with this name, and has not withdrawn yet. */
+export function listLeftoverPorts(view: ZoneView, transitSwitch: string): LogicalSwitchPort[] {
+  if (findFormerSwitchUuid(view, transitSwitch) === undefined) return [];
+  const ports = findSwitchForTransitSwitch(view, transitSwitch)?.ports ?? [];
+  return view.nb.Logical_Switch_Port.follow(ports).filter(
+    (port) => !WITHDRAWN_KEY.has(port) && wasRegistered(view, port, transitSwitch),
+  );
+}
+
+function wasRegistered(view: ZoneView, port: LogicalSwitchPort, transitSwitch: string): boolean {
+  // IC-NB decides about a declared port, and the other zone about a remote port.
+  if (port.type === "remote" || TRANSIT_SWITCH_PORT_OPTION.has(port)) return false;
+  const binding = view.icSbIndexes.portByName.get(port.name);
+  // After a reset of IC-SB, only the copied tunnel key shows a registration.
+  if (binding === undefined) return isIcDatabaseReplaced(view, "icSb") && TUNNEL_KEY_OPTION.has(port);
+  if (binding.transit_switch !== transitSwitch) return false;
+  return view.isOwnRow(binding) || resolveTransitPort(view, binding) !== undefined;
+}

@@ -1,0 +1,61 @@
+/**
+ * Records which Transit_Switch row each copy represents, and withdraws the ports that are left over from a deleted
+ * switch with the same name (see `recreated-switches.ts`). Work keys are transit switch names.
+ *
+ * The marks of the ports and the new record are written in one transaction. The `port-bindings` reconciler then
+ * deletes the bindings of the marked ports, which also removes their routes.
+ */
+import {
+  findContendedTransitSwitch,
+  findFormerSwitchUuid,
+  findSwitchForTransitSwitch,
+  formatSwitchIdentity,
+  isColumnChanged,
+  listLeftoverPorts,
+  oldAndNewRows,
+} from "#core/model/index";
+import { SWITCH_IDENTITY_KEY, TRANSIT_SWITCH_KEY, WITHDRAWN_KEY } from "#core/schema/keys/index";
+import type { ControllerView } from "#core/sync/plan/controller-view";
+import type { Plan, Reconciler } from "#core/sync/plan/index";
+import { ALL_KEYS, updateRow } from "#core/sync/plan/index";
+
+export const switchIdentityReconciler: Reconciler = {
+  name: "switch-identities",
+  writes: ["nb"],
+  dependsOnLeader: false,
+  // The ports matter only while the record is outdated, and then the work item is still queued.
+  watches: {
+    icNb: {
+      IC_NB_Global: (change) => (isColumnChanged(change, "_uuid") ? ALL_KEYS : []),
+      Transit_Switch: (change) => oldAndNewRows(change).map(({ name }) => name),
+    },
+    nb: {
+      Logical_Switch: (change) => oldAndNewRows(change).flatMap((row) => TRANSIT_SWITCH_KEY.get(row) ?? []),
+      Logical_Switch_Port: (change, view) => findContendedTransitSwitch(view, change),
+    },
+  },
+  keys: (view) => Array.from(view.icNb.Transit_Switch, ({ name }) => name),
+  plan(name, view, plan) {
+    const copy = findSwitchForTransitSwitch(view, name);
+    const identity = formatSwitchIdentity(view, name);
+    if (view.zone === null || copy === undefined || identity === undefined) return;
+    const former = findFormerSwitchUuid(view, name);
+    if (former !== undefined && !view.replacedSwitches.has(name, former))
+      withdrawPorts(view, plan, name, former);
+    updateRow(view, plan, "nb", "Logical_Switch", copy, {
+      columns: {},
+      mapKeys: { external_ids: { [SWITCH_IDENTITY_KEY.name]: identity } },
+      why: `switch-identities: record the UUID of IC-NB Transit_Switch ${name}`,
+    });
+  },
+};
+
+function withdrawPorts(view: ControllerView, plan: Plan, transitSwitch: string, former: string): void {
+  for (const port of listLeftoverPorts(view, transitSwitch))
+    updateRow(view, plan, "nb", "Logical_Switch_Port", port, {
+      // An enabled port would still carry the packets of static routes, and reach the local routers on the switch.
+      columns: { enabled: false },
+      mapKeys: { external_ids: { [WITHDRAWN_KEY.name]: former } },
+      why: `switch-identities: port ${port.name} belongs to a deleted transit switch with the name ${transitSwitch}`,
+    });
+}
