@@ -1,6 +1,7 @@
 // Commits, repeats and reverts the steps of a change on IC databases without zones.
 import { startStandalone } from "ovsdb-client-ts/testing";
 import { assert, expect, onTestFinished, test } from "vitest";
+import { startCancelingProxy } from "#client/test/fixtures/index";
 import { SCHEMAS } from "#core/model/index";
 import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import { openSession } from "#operations/index";
@@ -25,13 +26,14 @@ const deleteSwitches: Edit["fill"] = (txn) => {
   for (const { _uuid } of [...txn.rows("Transit_Switch")]) txn.delete("Transit_Switch", _uuid);
 };
 
-async function startSession() {
+/** @param route returns the remote through which the session connects to IC-NB */
+async function startSession(route = async (remote: string) => remote) {
   const [icNb, icSb] = [
     await startStandalone({ schema: SCHEMAS.icNb }),
     await startStandalone({ schema: SCHEMAS.icSb }),
   ];
   for (const server of [icNb, icSb]) onTestFinished(() => server.stop());
-  const session = await openSession({ icNb: icNb.remote, icSb: icSb.remote });
+  const session = await openSession({ icNb: await route(icNb.remote), icSb: icSb.remote });
   onTestFinished(() => session.close());
   return {
     session,
@@ -62,6 +64,23 @@ test("a step is written only under the lock, and can be repeated and rolled back
   expect(await (await plan(addSwitch("ts1"))).rollBack()).toBe(false);
   expect(await (await plan(addSwitch("ts1"), { rollback: referToMissingPort })).rollBack()).toBe(false);
 });
+
+test.each([true, false])(
+  "a canceled edit is repeated only if it was lost (committed: %s)",
+  async (commits) => {
+    const { write, listSwitches } = await startSession(async (target) => {
+      const proxy = await startCancelingProxy({ target, containing: '"insert"', commits });
+      onTestFinished(() => proxy.stop());
+      return proxy.remote;
+    });
+    let attempts = 0;
+    await write((txn) => {
+      attempts++;
+      txn.insert("Transit_Switch", { name: "ts1" });
+    });
+    expect([attempts, listSwitches()]).toEqual([commits ? 1 : 2, ["ts1"]]);
+  },
+);
 
 test("a step that would change other rows than planned is a conflict", async () => {
   const { plan, write, listSwitches } = await startSession();

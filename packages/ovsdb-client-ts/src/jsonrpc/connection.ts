@@ -6,6 +6,7 @@
  *   order also holds between updates and replies.
  * - The connection replies to `echo` requests (§4.1.11) itself and does not pass them to the handlers.
  * - Closing the connection rejects all pending requests and calls `closed` exactly once.
+ * - If the server cancels a `transact` on its own, the connection closes, because the outcome is unknown.
  * - Invalid input from the peer has only one possible effect: the connection closes with a ProtocolError.
  */
 import { monotonicNow } from "../support/clock.ts";
@@ -160,8 +161,8 @@ export class Connection {
    * Cancelling a `transact` sends a `cancel` notification (§4.1.4), but the transaction may still commit.
    * Cancelling any other request only discards its reply.
    *
-   * @throws RequestError if the server returns an error; ConnectionError if the connection closes first;
-   *   TimeoutError; `signal.reason`.
+   * @throws RequestError if the server returns an error; ConnectionError if the connection closes first, or if
+   *   the server cancels a `transact`; TimeoutError; `signal.reason`.
    */
   request(method: string, params: readonly JsonValue[], options: RequestOptions = {}): Promise<JsonValue> {
     const { signal, onResult } = options;
@@ -315,12 +316,19 @@ export class Connection {
     if (result === undefined && error === undefined) {
       throw this.#protocolError(`the reply to ${request.method} has neither result nor error`);
     }
+    const serverError = error === undefined || error === null ? null : parseServerError(error);
+    if (request.method === "transact" && serverError?.error === "canceled") {
+      // The server has only stopped tracking the transaction, which a cluster or a relay's source can still
+      // commit. Closing the connection gives every caller the recovery that follows a lost reply: the session
+      // checks the server again, and the replicas are synchronized before the next write.
+      this.close(this.#connectionError("transaction canceled by the server"));
+      return;
+    }
     this.#pending.delete(id);
     request.dispose();
     if (request.method !== "echo") this.#progress++;
-    if (error !== undefined && error !== null) {
-      const { remote } = this;
-      request.reject(new RequestError(request.method, parseServerError(error), { remote }));
+    if (serverError !== null) {
+      request.reject(new RequestError(request.method, serverError, { remote: this.remote }));
       return;
     }
     try {

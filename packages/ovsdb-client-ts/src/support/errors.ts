@@ -137,8 +137,8 @@ export interface ServerError {
 }
 
 /**
- * The server returned a JSON-RPC error (RFC 7047 §4.1), such as "unknown database", or "canceled" for a
- * cancelled transaction (§4.1.4).
+ * The server returned a JSON-RPC error (RFC 7047 §4.1), such as "unknown database". The error "canceled" for a
+ * transaction (§4.1.4) is a `ConnectionError` instead, because the transaction may still be committed.
  */
 export class RequestError extends OvsdbError implements ServerError {
   override readonly name: string = "RequestError";

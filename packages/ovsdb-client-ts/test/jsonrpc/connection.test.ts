@@ -37,8 +37,8 @@ describe("request", () => {
       "unknown database",
       "no such database",
     ],
-    ["object without details", { error: "canceled" }, "canceled", null],
-    ["string", "canceled", "canceled", null],
+    ["object without details", { error: "syntax error" }, "syntax error", null],
+    ["string", "unknown method", "unknown method", null],
     ["anything else", [7], "unrecognized error", "[7]"],
   ])("an error that is an %s rejects", async (_, error, text, details) => {
     const { connection, say, closed } = createScriptedConnection();
@@ -113,6 +113,18 @@ describe("requests from the peer", () => {
 });
 
 describe("cancelling", () => {
+  test.each<JsonValue>(["canceled", { error: "canceled" }])(
+    "the error %j for a transact closes the connection",
+    async (error) => {
+      const { connection, say, closed } = createScriptedConnection();
+      const requests = [connection.request("transact", ["db"]), connection.request("echo", [])];
+      const outcomes = requests.map((request) => expect(request).rejects.toBeInstanceOf(ConnectionError));
+      await say({ id: 1, result: null, error });
+      await Promise.all(outcomes);
+      expect(closed).toHaveLength(1);
+    },
+  );
+
   test("a transact sends cancel; its reply is dropped", async () => {
     const { connection, sent, say, closed } = createScriptedConnection();
     const abort = new AbortController();

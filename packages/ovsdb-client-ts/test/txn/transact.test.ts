@@ -2,7 +2,7 @@ import type { Replica } from "ovsdb-client-ts";
 import { OvsdbClient, UnknownOutcomeError } from "ovsdb-client-ts";
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import type { Server } from "../fixtures/index.ts";
-import { startProxy, startRelay, startStandalone } from "../fixtures/index.ts";
+import { startCancelingProxy, startProxy, startRelay, startStandalone } from "../fixtures/index.ts";
 import type { Zoo } from "../fixtures/zoo.ts";
 import { zoo } from "../fixtures/zoo.ts";
 
@@ -103,6 +103,33 @@ test("a builder that throws or is asynchronous writes nothing", async () => {
   const asynchronous = replica.transact(async (txn) => txn.insert("Keeper", { name: "ann" }));
   await expect(asynchronous).rejects.toMatchObject({ code: "usage" });
   expect(replica.table("Keeper").size).toBe(0);
+});
+
+test.each([
+  [true, "applied"],
+  [false, "notApplied"],
+])("a canceled transaction has an unknown outcome (committed: %s)", async (commits, outcome) => {
+  const proxy = await startCancelingProxy({ target: server.remote, containing: '"insert"', commits });
+  onTestFinished(() => proxy.stop());
+  const proxied = await openReplica(proxy.remote);
+  const insert = proxied.transact((txn) => txn.insert("Cage", { few: ["f"] }));
+  const error = await insert.catch((thrown: unknown) => thrown);
+  if (!(error instanceof UnknownOutcomeError)) throw new Error(`unexpected result: ${error}`);
+  expect([await error.resolve(), proxied.table("Cage").size]).toEqual([outcome, Number(commits)]);
+});
+
+test("a transaction that the server cancels for a schema conversion has an unknown outcome", async () => {
+  await replica.synced();
+  const txn = replica.transaction();
+  txn.insert("Cage", { few: ["f"] });
+  // The server keeps the transaction pending until a keeper exists.
+  txn.operation({ op: "wait", table: "Keeper", where: [], columns: ["name"], until: "!=", rows: [] });
+  const committing = txn.commit();
+  await using client = await OvsdbClient.connect({ remotes: server.remote, schema: zoo });
+  await client.session.request("convert", [zoo.name, { ...zoo, version: "1.0.1" }]);
+  const result = await committing;
+  if (result.status !== "unknown") throw new Error(`the result is ${result.status}`);
+  expect(await result.resolve()).toBe("notApplied");
 });
 
 test("a transaction whose reply is lost throws and is not repeated", async () => {

@@ -10,6 +10,7 @@ import { expect, onTestFinished, test } from "vitest";
 import type { Cluster } from "#client/test/fixtures/index";
 import {
   ovsdbClient,
+  startCancelingProxy,
   startCluster,
   startProxy,
   startStandalone,
@@ -253,6 +254,16 @@ test.each([
     "Transit_Switch",
   );
   expect(rows(stdout)).toEqual(rows(expected.stdout));
+});
+
+test.each([true, false])("a canceled transaction is applied once (committed: %s)", async (commits) => {
+  const server = await startStandalone({ schema });
+  onTestFinished(() => server.stop());
+  const proxy = await startCancelingProxy({ target: server.remote, containing: '"insert"', commits });
+  onTestFinished(() => proxy.stop());
+  expect(await nbctl(proxy.remote, "ts-add", "ts1")).toMatchObject({ stderr: "", status: 0 });
+  const { stdout } = await nbctlInHost(server.remote, "--bare", "--columns=name", "list", "Transit_Switch");
+  expect([proxy.hasCanceled(), stdout]).toEqual([true, "ts1\n"]);
 });
 
 test("a transaction that never reached the server is sent on the next connection", async () => {

@@ -1,5 +1,6 @@
 /** Tests the states and the callbacks of a controller. */
-import { expect, test, vi } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { startCancelingProxy } from "#client/test/fixtures/index";
 import { DATABASE_NAMES, ZONE_LOCK } from "#core/model/index";
 import { AGGREGATE_KEY } from "#core/schema/keys/index";
 import { countAggregates, countRoutes, measureConfigLags } from "#core/sync/controller/statistics";
@@ -34,6 +35,21 @@ test("a paused controller releases its locks and writes nothing, and catches up 
   await controller.close();
   controller.pause();
   expect([...states, controller.state]).toEqual(["active", "paused", "standby", "active", "active"]);
+});
+
+test.each([true, false])("a controller applies a canceled write once (committed: %s)", async (commits) => {
+  const { remote, remotes, insert, select } = await startCombinedServer();
+  await insert("icNb", "Transit_Switch", { name: "ts1" });
+  const proxy = await startCancelingProxy({ target: remote, containing: '"Logical_Switch"', commits });
+  onTestFinished(() => proxy.stop());
+  const statuses: string[] = [];
+  const { settle } = startController(
+    { ...remotes, nb: proxy.remote },
+    { onRejected: (_, { status }) => statuses.push(status) },
+  );
+  await waitUntil(() => statuses.length > 0, "the write is canceled");
+  await settle();
+  expect([statuses, await select("nb", "Logical_Switch")]).toMatchObject([["unknown"], [{ name: "ts1" }]]);
 });
 
 test("a read-only controller is a standby without locks, and writes nothing", async () => {
