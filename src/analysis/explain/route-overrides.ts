@@ -1,6 +1,8 @@
 /** Finds the more specific routes and the policies that take precedence over a route. */
+
 import type { RowRef, ZoneView } from "#core/model/index";
 import { networkKey } from "#core/model/index";
+import { formatRouteTarget } from "#core/model/routing/next-hops";
 import { parsePrefix, prefixContains } from "#core/net/prefix";
 import type { LogicalRouter } from "#core/schema/nb";
 import type { CompetingRoute } from "../routing/best-route.ts";
@@ -49,16 +51,19 @@ export function findRouteOverrides(
   routePrefix = network,
 ): RouteOverride[] {
   const taken = listBestRoutes(view, router, routePrefix);
-  const nexthops = new Set(taken.map(({ nexthop }) => nexthop));
+  const getTarget = ({ nexthop, port }: CompetingRoute) =>
+    nexthop === null ? null : formatRouteTarget(nexthop, port);
+  const targets = new Set(taken.map(getTarget));
   const own = router.ports.flatMap((uuid) => [...(view.nb.Logical_Router_Port.get(uuid)?.networks ?? [])]);
   const routes = [...new Set([...parts, ...findSubnets(own, network)])]
     .sort()
     .flatMap((part): RouteOverride[] => {
       const winners = listBestRoutes(view, router, part);
       const [first] = winners;
-      if (first === undefined || winners.some(({ nexthop }) => nexthops.has(nexthop))) return [];
-      const { kind, row, nexthop } = first;
-      return [{ kind, row, text: `${part}: ${kind}${nexthop === null ? "" : ` via ${nexthop}`}` }];
+      if (first === undefined || winners.some((winner) => targets.has(getTarget(winner)))) return [];
+      const { kind, row } = first;
+      const target = getTarget(first);
+      return [{ kind, row, text: `${part}: ${kind}${target === null ? "" : ` via ${target}`}` }];
     });
   return [...routes, ...findDiversionOverrides(view, router, network, taken)];
 }

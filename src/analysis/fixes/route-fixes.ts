@@ -87,6 +87,7 @@ export const ROUTE_REJECTIONS: Readonly<Record<RouteReason, RejectionHandling>> 
   "advertising-off": { verdict: "not-connected", fix: enableExchange },
   "no-ipv4-address-on-port": { verdict: "not-connected", fix: null },
   "no-ipv6-address-on-port": { verdict: "not-connected", fix: null },
+  "no-nexthop": { verdict: "not-connected", fix: null },
   "learning-off": { verdict: "not-connected", fix: enableExchange },
 
   "zone-not-registered": { verdict: "broken", fix: null, awaits: "controller" },

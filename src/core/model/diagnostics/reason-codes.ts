@@ -33,6 +33,7 @@ const ROUTE_REASONS = {
   "transit-network": "The prefix is the subnet of a transit switch, which is never advertised.",
   "source-policy": "The route has the policy src-ip.",
   "link-local-nexthop": "The next hop is link-local.",
+  "no-nexthop": "The route has an output port and no next hop; such a route is never advertised.",
   "no-ipv4-address-on-port": "The router's transit port has no IPv4 address to use as the next hop.",
   "no-ipv6-address-on-port": "The router's transit port has no IPv6 address to use as the next hop.",
   "bfd-down": "The route's BFD session is down, and ic-route-usable-only is set.",

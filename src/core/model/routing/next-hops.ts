@@ -114,6 +114,16 @@ export function findOutputPort(
   return selectUsablePort(listRouterPorts(view, router), route);
 }
 
+/**
+ * Formats the place to which a static route sends packets: its next hop, or its output port if it has no next hop.
+ *
+ * @example formatRouteTarget("", "lr1-ls1"); // "port lr1-ls1"
+ */
+export function formatRouteTarget(nexthop: string, port: string | null): string {
+  if (nexthop !== "") return nexthop;
+  return port === null ? "no next hop" : `port ${port}`;
+}
+
 /** Describes why `findOutputPort` finds no port for a route. The result is a clause about the route's router. */
 export function describeIgnoredRoute(
   view: ZoneView,
@@ -121,6 +131,7 @@ export function describeIgnoredRoute(
   route: LogicalRouterStaticRoute,
 ): string {
   const { nexthop, output_port: name } = route;
+  if (nexthop === "" && name === null) return "the route has neither a next hop nor an output port";
   const port = selectOutputPort(listRouterPorts(view, router), route);
   if (port === undefined)
     return name === null ? `next hop ${nexthop} is on none of its networks` : `it has no port ${name}`;

@@ -106,6 +106,13 @@ describe("findings", { timeout: 3 * WAIT_TIMEOUT_MS }, () => {
     expect(await listLearnedRoutes(sandbox, "az1")).toEqual(["10.0.2.1/24 169.254.100.2"]);
   });
 
+  it("do not include a route that has an output port and no next hop", async () => {
+    const sandbox = await startHealthyZones();
+    await nbctl(sandbox, "lr-route-add", "lr1", "172.16.0.0/16", "lr1-ts1");
+    expect(await collectFindings(sandbox)).toEqual([[], []]);
+    expect(await runSyncCommand(sandbox, "--quiet")).toEqual({ status: 0, stdout: "", stderr: "" });
+  });
+
   it("appear once in the daemon's log and in its metrics, unless fixed quickly", async () => {
     const sandbox = await startHealthyZones();
     const az1 = sandbox.azs.get("az1");

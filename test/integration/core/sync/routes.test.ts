@@ -89,6 +89,12 @@ const ADVERTISE_CASES: [string, string[][], string[], string[]][] = [
     ["link-local-nexthop"],
   ],
   [
+    "a route with an output port and no next hop",
+    [["lr-route-add", "lr1", "172.16.0.0/16", "lr1-ts1"]],
+    [CONNECTED],
+    ["no-nexthop"],
+  ],
+  [
     "the global deny list",
     [["set", "NB_Global", ".", 'options:ic-route-blacklist="10.0.0.0/8"']],
     [],

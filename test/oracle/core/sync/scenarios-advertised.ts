@@ -93,6 +93,13 @@ const advertise: Omit<Scenario, "rule">[] = [
     ],
   },
   {
+    name: "skips routes that have an output port and no next hop",
+    steps: [
+      ...ATTACHED_TOPOLOGY,
+      ["az1 lr-route-add lr1 172.17.0.0/16 lr1-ls", "az1 lr-route-add lr1 fd03::/64 lr1-ls"],
+    ],
+  },
+  {
     name: "applies IPv6 entries of ic-route-blacklist",
     steps: [...STATIC_ROUTE_TOPOLOGY, [setZoneOption("az1", 'ic-route-blacklist="172.16.0.0/12,fd02::/16"')]],
     differs: ["ipv6-blacklist"],

@@ -6,6 +6,7 @@ import {
   findConfiguredPort,
   findOutputPort,
   findStaticNeighbor,
+  formatRouteTarget,
   hasAdjacentPort,
   hasReroutePolicy,
   isExternalPort,
@@ -248,4 +249,9 @@ test.each<[FixtureRow<"nb", "Logical_Router_Policy">, string[]]>([
   const hops = listPolicyHops(zone, required(zone.nb.Logical_Router_Policy.first()));
   expect(hops.map(({ nexthop, output_port }) => `${nexthop} ${output_port}`)).toEqual(expected);
   expect(hasReroutePolicy(zone, getRouter(zone, "lr1"))).toBe(policy.action !== "drop");
+});
+
+test("the target of a route is its output port only if it has no next hop", () => {
+  expect(formatRouteTarget("10.0.1.9", "vms")).toBe("10.0.1.9");
+  expect(formatRouteTarget("", "vms")).toContain("vms");
 });

@@ -2,6 +2,7 @@ import { defineCheck } from "#analysis/doctor/model/check";
 import { groupEqualRows } from "#analysis/routing/row-copies";
 import { listStaticRoutes, normalizeRouteName, routerRef } from "#core/model/index";
 import { findNextChange } from "#core/model/releases/releases";
+import { formatRouteTarget } from "#core/model/routing/next-hops";
 import { LEARNED_ROUTE_KEY } from "#core/schema/keys/index";
 import { findRoutingDomain } from "#deployment/domains/routing-domains";
 import { detectController } from "#deployment/state/controller-release";
@@ -25,7 +26,7 @@ export const routeCopies = defineCheck({
       const advice = fixed ? `; upgrade OVN's ovn-ic to ${fixed}, which fixes one cause` : "";
       yield {
         zone,
-        text: `router ${router.name} has ${equal.length} copies of route ${normalizeRouteName(equal[0].ip_prefix)} via ${equal[0].nexthop}${more}${advice}`,
+        text: `router ${router.name} has ${equal.length} copies of route ${normalizeRouteName(equal[0].ip_prefix)} via ${formatRouteTarget(equal[0].nexthop, equal[0].output_port)}${more}${advice}`,
         rows: [routerRef(router)],
         fix: [],
       };

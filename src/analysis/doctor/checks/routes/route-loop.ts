@@ -8,6 +8,7 @@ import { isTranslatedOnIngress } from "#analysis/routing/translated-destinations
 import { createFaultId } from "#core/model/diagnostics/faults";
 import type { ZoneView } from "#core/model/index";
 import { getLearnedRouteSource, isLearnedRoute, normalizeRouteName, staticRouteRef } from "#core/model/index";
+import { formatRouteTarget } from "#core/model/routing/next-hops";
 import type { Address } from "#core/net/prefix";
 import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
 import { findReceivingPort } from "#deployment/ports/neighbors";
@@ -49,7 +50,7 @@ export const routeLoop = defineCheck({
           : `and zone ${back.zone} has a static route back`;
         yield {
           zone: name,
-          text: `routing loop for ${normalizeRouteName(route.ip_prefix)}: zone ${name} routes it to zone ${back.zone} (via ${route.nexthop}) ${cause}`,
+          text: `routing loop for ${normalizeRouteName(route.ip_prefix)}: zone ${name} routes it to zone ${back.zone} (via ${formatRouteTarget(route.nexthop, route.output_port)}) ${cause}`,
           rows: [staticRouteRef(route)],
           key: [(isLearned ? [route] : [route, back.route]).map(staticRouteRef)],
           isShared: true,

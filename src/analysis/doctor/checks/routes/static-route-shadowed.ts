@@ -9,6 +9,7 @@ import {
   routerRef,
   staticRouteRef,
 } from "#core/model/index";
+import { formatRouteTarget } from "#core/model/routing/next-hops";
 import { hostKey } from "#core/net/port-addresses";
 
 /** ovn-northd ranks another zone's connected routes above static routes. */
@@ -41,7 +42,7 @@ export const staticRouteShadowed = defineCheck({
           yield {
             zone: name,
             text:
-              `static route ${normalizeRouteName(own.ip_prefix)} via ${own.nexthop} on router ${router.name} ` +
+              `static route ${normalizeRouteName(own.ip_prefix)} via ${formatRouteTarget(own.nexthop, own.output_port)} on router ${router.name} ` +
               `is overridden by learned route ${networkKey(learned.ip_prefix)} via ${learned.nexthop}`,
             rows: [row, routerRef(router)],
             fix: inspectRouteFixes(name, row, network),

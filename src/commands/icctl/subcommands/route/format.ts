@@ -21,6 +21,7 @@ import type { TerminalPalette } from "#commands/shared/colors";
 import { takeFitting } from "#commands/shared/format/shorten";
 import { formatShortTable, formatTextTable } from "#commands/shared/format/table";
 import { networkKey, normalizeRouteName } from "#core/model/index";
+import { formatRouteTarget } from "#core/model/routing/next-hops";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { MAX_LISTED_NAMES } from "#core/util/summarize-names";
 import type { NameAnnotator } from "#deployment/names/neutron-names";
@@ -149,9 +150,9 @@ function formatRouterRows(router: RouterOutcome): string[][] {
   const candidates = bestRoute?.candidates ?? [];
   const { release, certain } = bestRoute?.northd ?? { release: "", certain: true };
   const northd = release === "" ? "" : ` (northd ${release}${certain ? "" : ", inferred from the schema"})`;
-  const rows = candidates.map(({ kind, row, nexthop, best, tie }) => [
+  const rows = candidates.map(({ kind, row, nexthop, port, best, tie }) => [
     tie === "unspecified" ? "tied" : best ? "selected" : "not selected",
-    `${kind} ${normalizeRouteName(row.name)}${nexthop === null ? "" : ` via ${nexthop}`}`,
+    `${kind} ${normalizeRouteName(row.name)}${nexthop === null ? "" : ` via ${formatRouteTarget(nexthop, port)}`}`,
   ]);
   const allRows = [
     ...(candidates.length > 1 ? rows : []),

@@ -280,6 +280,8 @@ function checkRouteTable({ candidate: { port, route } }: AdvertiseContext): Rout
 function checkNexthopValid({ plan, candidate }: AdvertiseContext): RouteRejection | null {
   const { route } = candidate;
   if (route === undefined || route.nexthop === "discard") return null;
+  // ovn-northd accepts an output port in place of a next hop, but OVN's ovn-ic does not advertise such a route.
+  if (route.nexthop === "" && route.output_port !== null) return { reason: "no-nexthop" };
   const nexthop = parseNexthop(route.nexthop);
   if (nexthop !== null) return isLinkLocalNexthop(nexthop) ? { reason: "link-local-nexthop" } : null;
   warnInvalid(plan, candidate, "nexthop", route.nexthop);

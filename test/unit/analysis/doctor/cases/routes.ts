@@ -289,6 +289,16 @@ export const ROUTE_CASES: readonly CheckCase[] = [
     nearMissFindings: ["IC0206 warning"],
   },
   {
+    code: "IC0607",
+    mutate: addOwnRoute("10.0.30.0/24", ""),
+    findings: ["IC0607 warning"],
+    fix: [
+      `az1: ovn-nbctl list Logical_Router_Static_Route ${nbUuid("Logical_Router_Static_Route", "own")}`,
+      "ic: ovn-icctl route explain 10.0.30.0/24",
+    ],
+    nearMiss: addOwnRoute("10.0.30.0/24", "", { output_port: "lr1-ls1" }),
+  },
+  {
     code: "IC0608",
     mutate: advertise("10.0.1.0/24"),
     findings: ["IC0206 warning", "IC0608 warning", "IC0703 error"],

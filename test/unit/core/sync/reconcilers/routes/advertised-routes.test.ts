@@ -156,6 +156,19 @@ describe("a static route", () => {
         ],
       },
       {
+        name: "with an output port and no next hop is skipped without a warning",
+        given: router({ route: { nexthop: "", output_port: "lr1-ls1" } }),
+        messages: [rejectionLine("no-nexthop")],
+      },
+      {
+        name: "with neither a next hop nor an output port is invalid",
+        given: router({ route: { nexthop: "" } }),
+        messages: [
+          "warn: invalid-nexthop of Logical_Router_Static_Route s1",
+          rejectionLine("invalid-nexthop"),
+        ],
+      },
+      {
         name: "whose next hop is link-local is not advertised",
         given: router({ route: { nexthop: "fe80::1" } }),
         messages: [rejectionLine("link-local-nexthop")],
