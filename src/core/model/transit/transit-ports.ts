@@ -82,7 +82,8 @@ export function resolveTransitPort(view: ZoneView, binding: IcPortBinding): Tran
   if (switchPort?.type !== "router") return undefined;
   if (findMarkedTransitSwitch(view, switchPort) !== binding.transit_switch) return undefined;
   const link = findLinkedRouter(view, switchPort);
-  if (link === undefined || (link.router._uuid !== routerId && !view.isOwnRow(binding))) return undefined;
+  if (link === undefined || (link.router._uuid !== routerId && binding.availability_zone !== view.zone))
+    return undefined;
   return { binding, transitSwitch: binding.transit_switch, routerPort: link.routerPort, router: link.router };
 }
 
@@ -118,7 +119,7 @@ export function affectsRoutes(change: RowChange<IcPortBinding>): boolean {
 
 /** Returns a router's registered ports by transit switch. Each list is sorted by name. */
 const groupTransitPorts = memoizePerPass((view: ZoneView, uuid: Uuid): ReadonlyMap<string, TransitPort[]> => {
-  const ports = listCandidateBindings(view, view.nb.Logical_Router.get(uuid)?.ports ?? [])
+  const ports = [...new Set(listCandidateBindings(view, uuid))]
     .flatMap((binding) => resolveOwnTransitPort(view, binding) ?? [])
     .filter(({ router }) => router._uuid === uuid)
     .sort((a, b) => (a.binding.logical_port < b.binding.logical_port ? -1 : 1));
@@ -126,15 +127,15 @@ const groupTransitPorts = memoizePerPass((view: ZoneView, uuid: Uuid): ReadonlyM
 });
 
 /**
- * Returns IC-SB ports that include those of some router ports. A router can have thousands of ports, and a zone
- * thousands of IC-SB ports, so the search uses the shorter list.
+ * Returns IC-SB ports that include those of a router. A router can have thousands of ports, and a zone thousands of
+ * IC-SB ports, so the search uses the shorter list.
  */
-function listCandidateBindings(
-  view: ZoneView,
-  routerPorts: LogicalRouter["ports"],
-): readonly IcPortBinding[] {
-  const { portByZone, portByName } = view.icSbIndexes;
-  if (portByZone.count(view.zone) < routerPorts.length) return portByZone.find(view.zone);
+function listCandidateBindings(view: ZoneView, uuid: Uuid): IcPortBinding[] {
+  const { portByZone, portByRouter, portByName } = view.icSbIndexes;
+  const routerPorts = view.nb.Logical_Router.get(uuid)?.ports ?? [];
+  // The second list adds the ports that another client has reassigned to another zone.
+  if (portByZone.count(view.zone) < routerPorts.length)
+    return [...portByZone.find(view.zone), ...portByRouter.find(uuid)];
   return view.nb.Logical_Router_Port.follow(routerPorts)
     .flatMap(({ name }) => view.nbIndexes.switchPortByRouterPort.find(name))
     .flatMap(({ name }) => portByName.find(name));
@@ -239,7 +240,8 @@ export const listAttachedRouters = memoizePerPass(
 export function findLocalRouterIds(view: ZoneView, binding: IcPortBinding): string[] {
   const id = PORT_ROUTER_KEY.get(binding);
   if (id === undefined) return [];
-  if (!view.isOwnRow(binding)) return view.nb.Logical_Router.get(id) === undefined ? [] : [id];
+  if (binding.availability_zone !== view.zone)
+    return view.nb.Logical_Router.get(id) === undefined ? [] : [id];
   const linked = findLinkedRouter(view, view.nbIndexes.switchPortByName.get(binding.logical_port))?.router
     ._uuid;
   return linked === undefined || linked === id ? [id] : [id, linked];
@@ -256,14 +258,9 @@ export function isPortLinkChanged(change: RowChange<LogicalSwitchPort>): boolean
 
 /** Checks whether `isPortLinkChanged` is true for a switch port that this zone has registered in IC-SB. */
 export function isRegisteredLinkChanged(change: RowChange<LogicalSwitchPort>, view: ZoneView): boolean {
-  return (
-    isPortLinkChanged(change) &&
-    oldAndNewRows(change).some((port) => findOwnBinding(view, port) !== undefined)
-  );
-}
-
-function findOwnBinding(view: ZoneView, port: LogicalSwitchPort): IcPortBinding | undefined {
-  return view.icSbIndexes.portByName.find(port.name).find((binding) => view.isOwnRow(binding));
+  const isRegistered = ({ name }: LogicalSwitchPort) =>
+    view.icSbIndexes.portByName.get(name)?.availability_zone === view.zone;
+  return isPortLinkChanged(change) && oldAndNewRows(change).some(isRegistered);
 }
 
 /** Returns the local routers that a registered switch port can affect. The row may be an old version of the port. */
