@@ -11,6 +11,7 @@ import { normalizeRouteName } from "#core/model/index";
 import { WRITE_CONFLICT_KEY } from "#core/schema/keys/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import type { Fix } from "#core/util/problem";
+import type { LoadedZone } from "#deployment/state/deployment-state";
 
 export const zoneOutOfDate = defineCheck({
   code: "IC0206",
@@ -35,33 +36,43 @@ export const zoneOutOfDate = defineCheck({
       (change) => isSignificantChange(change) && !isStaleRowDeletion(change) && !isRefused(change),
     );
     const [first] = pending;
-    if (row === undefined || first === undefined) return;
+    if (row === undefined) return;
     if (controller.state === "not-working" && controller.cause !== "stopped") return;
     if (hasFailedIcDatabase(deployment)) return;
+    const conflict = describeConflict(zone);
+    // One observation does not show for how long a change has been pending.
+    const common = { zone: name, severity: "warning", rows: listZoneRows(zone) } as const;
+    if (first === undefined) {
+      // The reverted write may have no effect on traffic, or may be in place for a moment. Waiting does not end the conflict.
+      if (conflict !== undefined)
+        yield { ...common, pending: [], text: `the controller of zone ${name} ${conflict}`, fix: [] };
+      return;
+    }
     // Skip a zone whose gateways are not registered, because check IC0107 already reports an error for such a
     // zone.
     if (listUnregisteredGateways(zone).length > 0) return;
     const more = pending.length === 1 ? "" : `, and ${pending.length - 1} more`;
-    // Trust `WRITE_CONFLICT_KEY` only while this project's controller is active. A controller that takes over
-    // from it does not remove the key.
-    const isOwn = zone.liveness.activeController === "ovn-ic-tools";
-    const conflict = isOwn && WRITE_CONFLICT_KEY.get(zone.view.nb.NB_Global.first());
-    const state = conflict
-      ? `delays a repair, because another client keeps deleting or changing its rows (${conflict})`
-      : `has ${formatCountedNoun(pending.length, "pending change")}`;
+    const state = conflict ?? `has ${formatCountedNoun(pending.length, "pending change")}`;
     const restart = zone.liveness.activeController === "ovn" ? [restartAfterRebuildFix(name)] : [];
     yield {
-      zone: name,
-      // One observation does not show for how long a change has been pending.
-      severity: "warning",
+      ...common,
       pending: pending.map((change) => getChangeKey(name, change)),
       text: `the controller of zone ${name} ${state}: ${describeChange(first)}${more}`,
-      rows: listZoneRows(zone),
       faults: [createLagId(name)],
       fix: conflict ? [] : [syncOnceFix(name), ...restart],
     };
   },
 });
+
+/** Describes the write conflict that the zone's controller has published, if any. */
+function describeConflict({ view, liveness }: LoadedZone): string | undefined {
+  // OVN's controller does not remove the key when it takes over.
+  if (liveness.activeController !== "ovn-ic-tools") return undefined;
+  const item = WRITE_CONFLICT_KEY.get(view.nb.NB_Global.first());
+  return item
+    ? `delays a repair, because another client keeps deleting or changing its rows (${item})`
+    : undefined;
+}
 
 /**
  * Suggests restarting the controller after a cluster was rebuilt. OVN's clients and relays remember the log
