@@ -1,5 +1,6 @@
 /** Simulates a controller on in-memory databases: plans and applies changes until none remain. */
 import type { ZoneSources } from "#core/model/index";
+import { ZoneView } from "#core/model/index";
 import type { ControllerView } from "../plan/controller-view.ts";
 import type {
   FullPassOptions,
@@ -11,7 +12,8 @@ import type {
   WorkItemProblem,
 } from "../plan/index.ts";
 import { describeSimulatedRows, formatWorkItemName, omitHeldDeletions, planFullPass } from "../plan/index.ts";
-import { bindRemotePorts } from "./simulated-northd.ts";
+import { applyRequestedKeys } from "./simulated-keys.ts";
+import { bindRemotePorts, removeRefreshOptions } from "./simulated-northd.ts";
 import { copyDatabases, SimulatedZone } from "./simulated-zone.ts";
 
 /**
@@ -47,8 +49,16 @@ export async function simulate(
   reconcilers: readonly Reconciler[],
   options: SimulationOptions = {},
 ): Promise<Simulation> {
-  const run = new SimulationRun(new SimulatedZone(copyDatabases(sources)));
-  const { view } = run.zone;
+  const zone = new SimulatedZone(copyDatabases(sources));
+  const original = new ZoneView(sources);
+  const run = new SimulationRun(
+    zone,
+    async () =>
+      (await bindRemotePorts(zone)) ||
+      (await applyRequestedKeys(zone, original)) ||
+      removeRefreshOptions(zone),
+  );
+  const { view } = zone;
   // The timers expire last, because the controller's own changes can end a fault.
   const simulation = await converge(run, reconcilers, options);
   const subjects = reconcilers.flatMap(({ gracePeriod }) => gracePeriod?.listSubjects(view) ?? []);
@@ -65,7 +75,9 @@ export function simulateInPlace(
   zone: SimulatedZone,
   reconcilers: readonly Reconciler[],
 ): Promise<Simulation> {
-  return converge(new SimulationRun(zone), reconcilers, { settledKeys: zone.settledKeys });
+  return converge(new SimulationRun(zone, () => bindRemotePorts(zone)), reconcilers, {
+    settledKeys: zone.settledKeys,
+  });
 }
 
 /** Plans and applies changes until none remain. The result includes the earlier changes of `run`. */
@@ -80,7 +92,7 @@ async function converge(
   let planned = plan();
   for (let round = 0; round < MAX_ROUNDS; round++) {
     for (const { database, parts } of planned) await run.write(database, parts);
-    if (planned.length === 0 && !(await bindRemotePorts(zone)))
+    if (planned.length === 0 && !(await run.runNorthd()))
       return { transactions, rows, problems, view, unfinished: null };
     planned = plan();
   }
@@ -99,13 +111,16 @@ function formatItem(item: WorkItem, view: ControllerView): string {
 
 class SimulationRun {
   readonly zone: SimulatedZone;
+  /** Makes the next changes of ovn-northd, and returns whether there were any. */
+  readonly runNorthd: () => Promise<boolean>;
   readonly transactions: PlannedTransaction[] = [];
   readonly rows: RowDescription[] = [];
   readonly problems: WorkItemProblem[] = [];
   readonly #rejectedItems = new Set<string>();
 
-  constructor(zone: SimulatedZone) {
+  constructor(zone: SimulatedZone, runNorthd: () => Promise<boolean>) {
     this.zone = zone;
+    this.runNorthd = runNorthd;
   }
 
   omitRejected(planned: readonly PlannedTransaction[]): PlannedTransaction[] {

@@ -10,12 +10,12 @@ type RequestedKeys = ReadonlyMap<string, number>;
 
 /**
  * Gives the SB rows of transit switches the keys that NB requests. Only the requests that differ from `original`
- * are applied, so that an existing mismatch remains visible.
+ * are applied, so that an existing mismatch remains visible. Returns whether any key changed.
  */
 export async function applyRequestedKeys(
   { view, databases }: SimulatedZone,
   original: ZoneView,
-): Promise<void> {
+): Promise<boolean> {
   const [requested, old] = [listRequestedKeys(view), listRequestedKeys(original)];
   const transaction = databases.sb.transaction();
   for (const [uuid, key] of assignKeys([...view.sb.Datapath_Binding], requested, old))
@@ -25,7 +25,7 @@ export async function applyRequestedKeys(
     for (const [uuid, key] of assignKeys(view.sbIndexes.portByDatapath.find(_uuid), requested, old))
       transaction.update("Port_Binding", uuid, { tunnel_key: key });
   }
-  await transaction.commit();
+  return (await transaction.commit()).status === "committed";
 }
 
 function listRequestedKeys({ nb, sbIndexes }: ZoneView): RequestedKeys {

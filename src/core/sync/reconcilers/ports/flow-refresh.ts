@@ -8,7 +8,7 @@
  *
  * 1. When SB has the requested key, set `REFRESH_OPTION` on the binding of the router port.
  * 2. Record the key in `REFRESHED_KEY` of the switch port.
- * 3. Remove the option, unless ovn-northd has already done so.
+ * 3. Remove the option if ovn-northd has not done so after `REMOVAL_GRACE_PERIOD_MS`.
  */
 import type { ZoneView } from "#core/model/index";
 import { isColumnChanged, isOptionChanged, oldAndNewRows, symmetricDifference } from "#core/model/index";
@@ -28,10 +28,21 @@ import { ALL_KEYS, updateRow } from "#core/sync/plan/index";
 import { listLocalTransitPorts } from "../shared/monitor-conditions.ts";
 import { getPortIndexes } from "./tables.ts";
 
+/** How long ovn-northd has to remove the option. It does so at once, unless it is stopped or busy. */
+const REMOVAL_GRACE_PERIOD_MS = 5000;
+
 export const flowRefreshReconciler: Reconciler = {
   name: "flow-refresh",
   writes: ["nb", "sb"],
   dependsOnLeader: false,
+  gracePeriod: {
+    listSubjects: (view) =>
+      view.sbIndexes.portByOption
+        .find(REFRESH_OPTION.name)
+        .map(({ logical_port: name }) => ({ name, isFaulty: true, periodMs: REMOVAL_GRACE_PERIOD_MS })),
+    keysForSubject: (view, name) =>
+      view.sbIndexes.portByName.find(name).map((binding) => keysForBinding(view, binding)),
+  },
   watches: {
     nb: {
       NB_Global: (change) => (isOptionChanged(change, NORTHD_VERSION_OPTION) ? ALL_KEYS : []),
@@ -64,8 +75,9 @@ export const flowRefreshReconciler: Reconciler = {
     const { port, peer, key } = link;
     // The key may return to the recorded value, and that is a change too.
     if (key !== TUNNEL_KEY_OPTION.get(port)) recordKey(view, plan, port, null);
-    else if (key === REFRESHED_KEY.get(port)) setOption(view, plan, peer, null);
-    else if (key === REFRESH_OPTION.get(peer) || view.refreshedPorts.has(name, key))
+    else if (key === REFRESHED_KEY.get(port)) {
+      if (view.graceTimers.getState(peer.logical_port) === "expired") setOption(view, plan, peer, null);
+    } else if (key === REFRESH_OPTION.get(peer) || view.refreshedPorts.has(name, key))
       recordKey(view, plan, port, key);
     else setOption(view, plan, peer, key);
   },
