@@ -62,10 +62,10 @@ export async function expectNothingToWrite(lab: Lab): Promise<void> {
 }
 
 /**
- * The update that records the IC database UUIDs in NB_Global. This controller must plan no other change when
+ * The updates that record the UUIDs of the IC databases and of the transit switches. This controller must plan no other change when
  * it takes over from OVN's ovn-ic.
  */
-const MARKER_UPDATE = /^nb update NB_Global: interconnection:/;
+const MARKER_UPDATE = /^nb update (NB_Global: interconnection:|Logical_Switch: switch-identities:)/;
 
 /**
  * Asserts that this controller could replace OVN's ovn-ic in `lab`: a dry run in each zone must plan only

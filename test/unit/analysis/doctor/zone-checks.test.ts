@@ -163,6 +163,11 @@ itReports("IC0206", [
     "delays a repair, because another client keeps deleting or changing its rows (Route)",
   ],
   [
+    "a write conflict without a pending change",
+    (f) => recordConflict(f).setLiveness("az1", { activeController: "ovn-ic-tools" }),
+    /^warning in az1: .*another client keeps deleting or changing its rows \(Route\)$/,
+  ],
+  [
     "a change, and not the conflict of an earlier controller",
     (f) => recordConflict(addNetwork(f)),
     "1 pending change",
