@@ -11,7 +11,13 @@
  * 3. Remove the option if ovn-northd has not done so after `REMOVAL_GRACE_PERIOD_MS`.
  */
 import type { ZoneView } from "#core/model/index";
-import { isColumnChanged, isOptionChanged, oldAndNewRows, symmetricDifference } from "#core/model/index";
+import {
+  isColumnChanged,
+  isOptionChanged,
+  memoizePerPass,
+  oldAndNewRows,
+  symmetricDifference,
+} from "#core/model/index";
 import { getNorthdVersion, versionHasBehavior } from "#core/model/releases/releases";
 import {
   NORTHD_VERSION_OPTION,
@@ -102,10 +108,13 @@ function findLink(view: ZoneView, port: LogicalSwitchPort | undefined): Link | u
 }
 
 function needsRefresh(view: ZoneView, port: LogicalSwitchPort): boolean {
-  if (port.type !== "router" || !view.nbIndexes.switchByPort.has(port._uuid)) return false;
+  return port.type === "router" && mayKeepOldKeys(view) && view.nbIndexes.switchByPort.has(port._uuid);
+}
+
+const mayKeepOldKeys = memoizePerPass((view: ZoneView) => {
   const version = getNorthdVersion(view);
   return version === null || versionHasBehavior(version, "keeps-old-peer-key");
-}
+});
 
 function keysForPorts(view: ZoneView, ports: readonly LogicalSwitchPort[]): string[] {
   return ports.filter((port) => needsRefresh(view, port)).map(({ name }) => name);
