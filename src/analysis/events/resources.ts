@@ -73,7 +73,16 @@ export const CHANGE_TABLES: TableSelection = {
     Load_Balancer: true,
     Load_Balancer_Group: true,
     Logical_Switch: true,
-    Logical_Switch_Port: ["name", "type", "options", "peer", "addresses", "dynamic_addresses", "enabled"],
+    Logical_Switch_Port: [
+      "name",
+      "type",
+      "options",
+      "peer",
+      "addresses",
+      "dynamic_addresses",
+      "enabled",
+      "external_ids",
+    ],
   },
   sb: {
     Chassis: true,

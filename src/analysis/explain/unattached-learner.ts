@@ -1,5 +1,7 @@
 /** Detects that a zone or router cannot learn a route, because it is on none of the route's transit switches. */
 
+import { listRouterPorts } from "#core/model/index";
+import { WITHDRAWN_KEY } from "#core/schema/keys/index";
 import { listNearestTransits } from "#deployment/domains/tenant-transits";
 import type { RouterSelector } from "#deployment/names/router-selector";
 import type { DeploymentState } from "#deployment/state/deployment-state";
@@ -9,6 +11,8 @@ import type { AdvertiseResult } from "./rules/advertise-results.ts";
 export interface UnattachedLearner extends RouterSelector {
   /** The transit switches and transit routers of the router. Empty if `router` is null. */
   readonly transits: readonly string[];
+  /** The switch port of the router that the controller has withdrawn. Absent if there is none. */
+  readonly withdrawnPort?: string;
 }
 
 /**
@@ -23,14 +27,17 @@ export function findUnattachedLearner(
   { zone, router }: RouterSelector,
   paths: readonly AdvertiseResult[],
 ): UnattachedLearner | null {
-  const table = deployment.loadedZones.get(zone)?.view.nb.Logical_Router;
-  if (table === undefined) return null;
+  const view = deployment.loadedZones.get(zone)?.view;
+  if (view === undefined) return null;
+  const table = view.nb.Logical_Router;
   const rows = router === null ? [...table] : table.index("name").find(router);
-  const learners = rows.map(({ name, _uuid: uuid }) => ({
-    zone,
-    router: name,
-    transits: listNearestTransits(deployment, { kind: "router", zone, uuid }),
-  }));
+  const learners = rows.map((row): UnattachedLearner => {
+    const transits = listNearestTransits(deployment, { kind: "router", zone, uuid: row._uuid });
+    const withdrawn = listRouterPorts(view, row)
+      .flatMap(({ name }) => view.nbIndexes.switchPortByRouterPort.find(name))
+      .find((port) => WITHDRAWN_KEY.has(port));
+    return { zone, router: row.name, transits, ...(withdrawn && { withdrawnPort: withdrawn.name }) };
+  });
   const { icNbIndexes, icSbIndexes } = deployment.ic;
   const isAlone = ({ transits }: UnattachedLearner) =>
     transits.every(

@@ -32,6 +32,7 @@ import {
   removeForcedSnatFixes,
   repairRouterLinkFixes,
   repairSwitchLinkFixes,
+  resolveWithdrawalFixes,
   unpinRouterFixes,
   useIcGatewayFixes,
   withdrawUplinkFixes,
@@ -68,6 +69,13 @@ export const FAULT_CATALOG: Readonly<Record<FaultKind, CatalogEntry>> = {
     code: "IC0412",
     text: "A switch port is disabled.",
     fix: enableRowFixes,
+  },
+  "port-withdrawn": {
+    verdict: "broken",
+    subject: "interconnection",
+    code: "IC0427",
+    text: "A port belongs to a deleted transit switch whose name was reused.",
+    fix: resolveWithdrawalFixes,
   },
   "router-port-disabled": {
     verdict: "broken",

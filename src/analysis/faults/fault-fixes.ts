@@ -8,11 +8,17 @@ import {
 } from "#core/model/gateways/gateways";
 import type { RowRef } from "#core/model/index";
 import { hasGatewayChassis, listLoadBalancers, listTransitPorts, routerRef } from "#core/model/index";
-import { findPeerSwitchPort } from "#core/model/workloads/switch-ports";
+import { findPeerRouterPort, findPeerSwitchPort } from "#core/model/workloads/switch-ports";
 import { parseAddress, parsePrefix, prefixContains } from "#core/net/prefix";
-import { FORCED_SNAT_OPTION, ROUTER_PORT_OPTION, TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
+import {
+  FORCED_SNAT_OPTION,
+  ROUTER_PORT_OPTION,
+  TRANSIT_SWITCH_KEY,
+  WITHDRAWN_KEY,
+} from "#core/schema/keys/index";
 import type { LogicalRouterPort } from "#core/schema/nb";
 import type { Fix } from "#core/util/problem";
+import { suggestArgv } from "#core/util/suggested-commands";
 import type { LoadedZone } from "#deployment/state/deployment-state";
 import { assignFirstGatewayFix } from "../fixes/automatic-fixes.ts";
 import {
@@ -120,6 +126,37 @@ export function unpinRouterFixes(zone: LoadedZone, port: LogicalRouterPort): Fix
     ...fix,
     condition: "the router does not have to run on one chassis",
   }));
+}
+
+/** Builds the two alternatives for a withdrawn port. Only the operator can decide which tenant the port belongs to. */
+export function resolveWithdrawalFixes(zone: LoadedZone, { uuid, name }: RowRef): Fix[] {
+  const { nb, nbIndexes } = zone.view;
+  const port = nb.Logical_Switch_Port.get(uuid);
+  const transit = TRANSIT_SWITCH_KEY.get(nbIndexes.switchByPort.get(uuid));
+  if (port === undefined || transit === undefined) return [];
+  const routerPort = findPeerRouterPort(zone.view, port);
+  const router = nbIndexes.routerByPort.get(routerPort?._uuid);
+  const subject = router === undefined ? "the port" : `router ${router.name}`;
+  const addConditions = (remove: Fix, keep: Fix) => [
+    addCondition(remove, `${subject} belongs only to the deleted switch`),
+    addCondition(keep, `instead ${subject} is meant to reach the other ports of the new ${transit}`),
+  ];
+  if (router === undefined || routerPort === undefined)
+    return addConditions(
+      nbctlFix(zone.name, [nbCommand("lsp-del", [name])]),
+      nbctlFix(zone.name, [
+        changeElement("remove", "Logical_Switch_Port", name, "external_ids", WITHDRAWN_KEY.name),
+        nbCommand("lsp-set-enabled", [name, "enabled"]),
+      ]),
+    );
+  const target = `${zone.name}/${uniqueNameOrUuid(router, nb.Logical_Router)}`;
+  return addConditions(
+    {
+      zone: zone.name,
+      argv: suggestArgv("detach", "--yes", "--router-port", routerPort.name, target, transit),
+    },
+    attachFix(zone, router, routerPort, transit),
+  );
 }
 
 /**

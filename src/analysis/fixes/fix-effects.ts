@@ -35,6 +35,7 @@ const HARMLESS_VERBS = new Set([
 const HARMLESS_SUBCOMMANDS = new Set([
   "attach",
   "az",
+  "detach",
   "gateway",
   "rbac",
   "reachability",

@@ -102,6 +102,7 @@ export const ROUTE_REJECTIONS: Readonly<Record<RouteReason, RejectionHandling>> 
   "no-address-on-port": { verdict: "broken", fix: null, awaits: "controller" },
 
   "transit-switch-missing": { verdict: "broken", fix: null },
+  "port-withdrawn": { verdict: "broken", fix: null },
   "router-disabled": { verdict: "broken", fix: enableRow },
   "transit-port-disabled": { verdict: "broken", fix: enableRow },
   "transit-port-without-gateway": { verdict: "broken", fix: null },

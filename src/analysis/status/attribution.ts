@@ -62,9 +62,10 @@ export function attributeFindings(
   unscoped = deployment,
 ): AttributedFinding[] {
   if (findings.length === 0) return [];
-  const hasSeveralTenants = hasTenants(deployment);
   const findCause = createCauseFinder(unscoped, findings);
   return findings.map((finding) => {
+    // A withdrawn port belongs to a former tenant, even if the deployment has only one other.
+    const hasSeveralTenants = hasTenants(deployment) || isWithdrawal(finding);
     const { root, outage } = findCause(finding);
     const isOwnShared = isSharedFault(deployment, finding);
     const isCauseShared = outage !== undefined || (root !== finding && isSharedFault(deployment, root));
@@ -87,6 +88,10 @@ export function attributeFindings(
       dependents: dependents ?? [],
     };
   });
+}
+
+function isWithdrawal({ faults = [] }: DoctorFinding): boolean {
+  return faults.some((id) => isFaultOfKind(id, "port-withdrawn"));
 }
 
 const SHARED_FAULT_KINDS = ["behind", "gateway-not-working", "cut-off"] as const;
@@ -207,10 +212,17 @@ export function omitOtherTenants(
     const own = tenants.filter((tenant) => tenant.transit === transit);
     return own.length === 0 || own.some((tenant) => !selection?.excludesTenant(tenant));
   };
-  const isShown = ({ isTenantFault, transits, tenants }: AttributedFinding) =>
-    !isTenantFault ||
-    transits.length === 0 ||
-    transits.some((name) => isSelected(name) && isOfSelectedTag(name, tenants));
+  const { selector } = deployment.scope;
+  // A router that has lost its switch may belong to the selected tenant, unless that tenant only reuses the name.
+  const mayBeSelected = ({ finding, domains }: AttributedFinding) =>
+    !isWithdrawal(finding) ||
+    listSelectedMembers(deployment, selector).some((member) =>
+      domains.some((domain) => domain === findRoutingDomain(deployment, member)),
+    );
+  const isShown = (own: AttributedFinding) =>
+    !own.isTenantFault ||
+    (own.transits.length === 0 && mayBeSelected(own)) ||
+    own.transits.some((name) => isSelected(name) && isOfSelectedTag(name, own.tenants));
   const attributed = attributeFindings(deployment, report.findings);
   const findings = attributed.filter(isShown).map(({ finding }) => finding);
   const gaps = attributed

@@ -4,12 +4,17 @@
  * In a zone that was read, NB alone defines the links: a switch port of type `router`, and the `peer` column of
  * a router port or of a switch port of type `switch`. In any other zone, the IC-SB ports with the same
  * `external_ids:router-id` link their transit switches. Every link is found from both of its ends, even if only
- * one end names the other.
+ * one end names the other. A withdrawn port is not a link, because it belongs to a switch that no longer exists.
  */
 import { defineIndexes } from "#core/model/index";
 import { findPeerRouterPort, hasLocalnetPort } from "#core/model/workloads/switch-ports";
 import type { PortBinding } from "#core/schema/ic-sb";
-import { PORT_ROUTER_KEY, TRANSIT_ROUTER_OPTION, TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
+import {
+  PORT_ROUTER_KEY,
+  TRANSIT_ROUTER_OPTION,
+  TRANSIT_SWITCH_KEY,
+  WITHDRAWN_KEY,
+} from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import { getOrCreate } from "#core/util/maps";
 import { compareNatural } from "#core/util/natural-order";
@@ -199,9 +204,10 @@ function listSwitchNeighbors(zone: LoadedZone, ls: LogicalSwitch): LinkNode[] {
   const { nb, nbIndexes } = zone.view;
   return ls.ports.flatMap((uuid) => {
     const port = nb.Logical_Switch_Port.get(uuid);
-    const routerPort = port && findPeerRouterPort(zone.view, port);
+    if (port === undefined || WITHDRAWN_KEY.has(port)) return [];
+    const routerPort = findPeerRouterPort(zone.view, port);
     if (routerPort !== undefined) return listRouterNodes(zone, [routerPort]);
-    if (port?.type !== "switch") return [];
+    if (port.type !== "switch") return [];
     const peers = [
       ...(port.peer === null ? [] : nbIndexes.switchPortByName.find(port.peer)),
       ...getIndexes(zone.view).switchPortByPeer.find(port.name),
@@ -223,6 +229,7 @@ function listRouterNodes(zone: LoadedZone, ports: readonly LogicalRouterPort[]):
 /** Lists the nodes that own the given switch ports. */
 function listSwitchNodes({ name: zone, view }: LoadedZone, ports: readonly LogicalSwitchPort[]): LinkNode[] {
   return ports
+    .filter((port) => !WITHDRAWN_KEY.has(port))
     .flatMap(({ _uuid }) => getIndexes(view).anySwitchByPort.find(_uuid))
     .flatMap((row): LinkNode[] => {
       const name = TRANSIT_SWITCH_KEY.get(row);

@@ -2,7 +2,7 @@
 import type { RowRef, ZoneView } from "#core/model/index";
 import { defineIndexes } from "#core/model/index";
 import { findPeerRouterPort } from "#core/model/workloads/switch-ports";
-import { TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
+import { TRANSIT_SWITCH_KEY, WITHDRAWN_KEY } from "#core/schema/keys/index";
 import type { DeploymentState } from "../state/deployment-state.ts";
 import type { RoutingDomain, RoutingDomainMember } from "./routing-domains.ts";
 import { findRoutingDomain } from "./routing-domains.ts";
@@ -27,7 +27,10 @@ export function listRowDomains(deployment: DeploymentState, row: RowRef): Routin
   ];
 }
 
-/** Lists the routers and transit datapaths that contain a row. A transit port belongs to its switch and its router. */
+/**
+ * Lists the routers and transit datapaths that contain a row. A transit port belongs to its switch and its router,
+ * and a withdrawn one only to its router.
+ */
 export function listRowMembers(deployment: DeploymentState, row: RowRef): RoutingDomainMember[] {
   if (row.database === "icNb" || row.database === "icSb") return listIcMembers(deployment, row);
   return [...deployment.loadedZones.values()].flatMap(({ name, view }) => listZoneMembers(name, view, row));
@@ -75,7 +78,13 @@ function listZoneMembers(zone: string, view: ZoneView, { table, uuid }: RowRef):
       return toRouters(nbIndexes.routerByPort.find(port && findPeerRouterPort(view, port)?._uuid));
     });
   };
-  const listPortMembers = (port = "") => listSwitchMembers(getIndexes(view).anySwitchByPort.get(port)?._uuid);
+  const listPortMembers = (portUuid = "") => {
+    const port = nb.Logical_Switch_Port.get(portUuid);
+    const peer = port && WITHDRAWN_KEY.has(port) ? findPeerRouterPort(view, port) : undefined;
+    return peer !== undefined
+      ? listPortRouters(peer.name)
+      : listSwitchMembers(getIndexes(view).anySwitchByPort.get(portUuid)?._uuid);
+  };
   switch (table) {
     case "Logical_Router":
       return toRouters([{ _uuid: uuid }]);
@@ -84,6 +93,7 @@ function listZoneMembers(zone: string, view: ZoneView, { table, uuid }: RowRef):
         ...toRouters(nbIndexes.routerByPort.find(uuid)),
         ...nbIndexes.switchPortByRouterPort
           .find(nb.Logical_Router_Port.get(uuid)?.name)
+          .filter((port) => !WITHDRAWN_KEY.has(port))
           .flatMap(({ _uuid, type }) =>
             type === "router" ? getIndexes(view).anySwitchByPort.find(_uuid) : [],
           )

@@ -17,7 +17,7 @@ import { findAdvertisingPort } from "#core/model/routing/next-hops";
 import { findPeerRouterPort } from "#core/model/workloads/switch-ports";
 import { hostKeys } from "#core/net/port-addresses";
 import type { Route } from "#core/schema/ic-sb";
-import { PORT_ROUTER_KEY, ROUTE_TAG_KEY, ROUTE_TAG_OPTION } from "#core/schema/keys/index";
+import { PORT_ROUTER_KEY, ROUTE_TAG_KEY, ROUTE_TAG_OPTION, WITHDRAWN_KEY } from "#core/schema/keys/index";
 import type { LogicalRouterPort } from "#core/schema/nb";
 import { checkTag, getTagRules } from "#core/sync/reconcilers/index";
 import { groupByKeys } from "#core/util/group-by";
@@ -176,7 +176,7 @@ function listReadablePorts({ loadedZones }: DeploymentState, transit: string): T
       .flatMap((uuid) => {
         const port = view.nb.Logical_Switch_Port.get(uuid);
         const routerPort = port && findPeerRouterPort(view, port);
-        if (port === undefined || routerPort === undefined) return [];
+        if (port === undefined || routerPort === undefined || WITHDRAWN_KEY.has(port)) return [];
         const router = view.nbIndexes.routerByPort.get(routerPort._uuid)?._uuid;
         return { transit, name: port.name, zone, router, routerPort, tag: findTenantTag(routerPort) };
       }),

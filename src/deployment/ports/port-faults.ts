@@ -10,6 +10,7 @@ import {
   findRouterLinkFault,
 } from "#core/model/routing/router-link-faults";
 import { findPeerRouterPort, findPeerSwitchPort, findPortSwitch } from "#core/model/workloads/switch-ports";
+import { WITHDRAWN_KEY } from "#core/schema/keys/index";
 import type { LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import type { DeploymentState } from "../state/deployment-state.ts";
 import { describeMissingDatapath, findDatapathLocality } from "./local-datapaths.ts";
@@ -23,9 +24,11 @@ export function listPortFaults(
   port: LogicalSwitchPort,
 ): PortFault[] {
   const { view } = zone;
+  // The other faults matter only if the operator keeps the port.
+  if (WITHDRAWN_KEY.has(port)) return [createSwitchPortFault(zone, port)];
   const routerPort = findPeerRouterPort(view, port);
   return [
-    port.enabled === false ? createDisabledFault(zone, "port-disabled", switchPortRef(port)) : null,
+    port.enabled === false ? createSwitchPortFault(zone, port) : null,
     ...(routerPort === undefined ? [] : listDisabledFaults(zone, routerPort)),
     routerPort === undefined
       ? (findRouterLinkFault(zone, port) ?? findSwitchLinkFault(zone, port))
@@ -76,8 +79,17 @@ const DISABLED_NOUNS = {
   "router-disabled": "router",
 };
 
+/** Creates the fault of a switch port that is withdrawn or disabled. The controller disables a port that it withdraws. */
+export function createSwitchPortFault(zone: FaultZone, port: LogicalSwitchPort): PortFault {
+  const row = switchPortRef(port);
+  if (!WITHDRAWN_KEY.has(port)) return createDisabledFault(zone, "port-disabled", row);
+  const reason = "withdrawn, because the switch was deleted and its name was reused";
+  const text = `${describeSwitchPort(zone.view, port)} is ${reason}`;
+  return { cause: "port-withdrawn", zone: zone.name, row, reason, text };
+}
+
 /** Creates the fault of a row that has `enabled=false`. */
-export function createDisabledFault(
+function createDisabledFault(
   { name: zone }: FaultZone,
   cause: keyof typeof DISABLED_NOUNS,
   row: RowRef,

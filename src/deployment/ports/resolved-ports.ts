@@ -18,6 +18,7 @@ import {
   REQUESTED_CHASSIS_OPTION,
   ROUTER_PORT_OPTION,
   TRANSIT_ROUTER_OPTION,
+  WITHDRAWN_KEY,
 } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort, LogicalSwitchPort } from "#core/schema/nb";
 import type { DeploymentState, LoadedZone, ZoneState } from "../state/deployment-state.ts";
@@ -234,12 +235,14 @@ function findLocalEnd(view: ZoneView, name: string): LocalEnd | undefined {
   return { isOnTransitRouter: false, transit, switchPort, routerPort: findConnectedRouterPort(view, name) };
 }
 
-/** A VM port on a transit switch is omitted, because the controller does not register it. */
+/** Omits VM ports and withdrawn ports, because the controller does not register them. */
 function listLocalPortNames(view: ZoneView): string[] {
   const { switchPortByType, switchPortByTransitSwitchPort, routerPortByTransitRouterPort } = view.nbIndexes;
   const declared = [...switchPortByTransitSwitchPort.keys(), ...routerPortByTransitRouterPort.keys()];
   return [...switchPortByType.find("router"), ...switchPortByType.find("switch")]
-    .flatMap((port) => (findMarkedTransitSwitch(view, port) === undefined ? [] : port.name))
+    .flatMap((port) =>
+      findMarkedTransitSwitch(view, port) === undefined || WITHDRAWN_KEY.has(port) ? [] : port.name,
+    )
     .concat(declared.map(String).filter((name) => findLocalEnd(view, name) !== undefined));
 }
 

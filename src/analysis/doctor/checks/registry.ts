@@ -50,6 +50,7 @@ export { portOnGatewayRouter } from "./ports/port-on-gateway-router.ts";
 export { portOnNonIcGateway } from "./ports/port-on-non-ic-gateway.ts";
 export { portOnRemoteChassis } from "./ports/port-on-remote-chassis.ts";
 export { portOutsideNetwork } from "./ports/port-outside-network.ts";
+export { portWithdrawn } from "./ports/port-withdrawn.ts";
 export { portWithoutGateway } from "./ports/port-without-gateway.ts";
 export { portWithoutRouter } from "./ports/port-without-router.ts";
 export { switchPortUnusable } from "./ports/switch-port-unusable.ts";

@@ -11,7 +11,7 @@ import {
   switchPortRef,
   switchRef,
 } from "#core/model/index";
-import { TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
+import { TRANSIT_SWITCH_KEY, WITHDRAWN_KEY } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import type { RouteRejection } from "#core/sync/reconcilers/index";
 
@@ -52,6 +52,7 @@ function checkTransitLink(
   if (!view.icNbIndexes.transitSwitchByName.has(transitSwitch))
     return { reason: "transit-switch-missing", decidedBy: switchRef(ls) };
   if (listTransitPorts(view, router, transitSwitch).length > 0) return null;
+  if (WITHDRAWN_KEY.has(port)) return { reason: "port-withdrawn", decidedBy: switchPortRef(port) };
   const binding = view.icSbIndexes.portByName.get(port.name);
   if (binding !== undefined) return { reason: "port-without-router", decidedBy: icPortRef(binding) };
   // The controller registers a port only after ovn-northd has created its SB Port_Binding.

@@ -11,6 +11,7 @@ import { countAssertions } from "#analysis/reachability/index";
 import { attributeFindings, omitOtherTenants, selectTransitStatuses } from "#analysis/status/attribution";
 import { inheritTunnelResults, listObservedFaults } from "#analysis/trace/index";
 import { groupByKeys } from "#core/util/group-by";
+import { listRowDomains } from "#deployment/domains/row-domains";
 import { selectDomains } from "#deployment/scope/select-domains";
 import { getTenantSelection } from "#deployment/scope/selected-tenants";
 import type { DomainSelector } from "#deployment/state/deployment-scope";
@@ -50,7 +51,13 @@ export function buildMonitorDiagnosis(
   );
   if (selector !== null)
     findings = attributeFindings(whole.withOptionalIc(), findings)
-      .filter(({ isTenantFault, transits }) => !isTenantFault || isInScope(transits))
+      .filter(({ finding, isTenantFault, transits }) => {
+        if (!isTenantFault || isInScope(transits)) return true;
+        // A detached router has no transit switch by which it could be selected.
+        return (
+          transits.length === 0 && finding.rows.some((row) => listRowDomains(deployment, row).length > 0)
+        );
+      })
       .filter(({ finding }) => !otherFaults.some(({ id }) => finding.faults?.includes(id)))
       .filter(({ zone }) => deployment.zones.get(zone)?.kind !== "ignored")
       .map(({ finding }) => finding);

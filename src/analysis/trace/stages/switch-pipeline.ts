@@ -27,7 +27,7 @@ import { findPortByAddress } from "#deployment/domains/peer-networks";
 import { listMissingPortCauses } from "#deployment/gateways/port-copies";
 import type { Neighbor } from "#deployment/ports/neighbors";
 import { mayBePeerAddress, resolveNeighbor } from "#deployment/ports/neighbors";
-import { createDisabledFault } from "#deployment/ports/port-faults";
+import { createSwitchPortFault } from "#deployment/ports/port-faults";
 import { isAllowedByPortSecurity } from "#deployment/ports/port-security";
 import { findUnregisteredVmPort } from "#deployment/ports/switch-links";
 import type { DeploymentState } from "#deployment/state/deployment-state";
@@ -420,7 +420,7 @@ function checkSwitchPort(trace: TraceState, ls: LogicalSwitch, port: LogicalSwit
       ? checkDatapathSettings(checkSwitchLink(checked, ls, port), switchRef(ls), ls, "stateful-switch")
       : checked;
   }
-  return addFaults(trace, createDisabledFault(trace.zone, "port-disabled", switchPortRef(port)));
+  return addFaults(trace, createSwitchPortFault(trace.zone, port));
 }
 
 /** Applies port security and ACLs. */

@@ -70,7 +70,12 @@ function describeVerdict(found: RouteExplanation): string {
  * router. The text names the switches of both. If several routers advertise the route, only the first is
  * named.
  */
-function describeUnattached({ router, transits }: UnattachedLearner, paths: readonly RoutePath[]): string {
+function describeUnattached(
+  { router, transits, withdrawnPort }: UnattachedLearner,
+  paths: readonly RoutePath[],
+): string {
+  if (withdrawnPort !== undefined)
+    return `its port ${withdrawnPort} is withdrawn, because the switch was deleted and its name was reused`;
   const attached = paths.filter(({ transitSwitch }) => transitSwitch !== null);
   const [advertiser] = attached.map(formatRouterName);
   const own = formatNameList(transits);
@@ -283,6 +288,7 @@ export function suggestRouteCommands(
   const suggest = (...words: string[]) => [`Next: ${formatFollowUp(words, selection)}`];
   const { paths, routers, staticPaths, verdict, prefix, aggregate, unattached } = found;
   if (aggregate?.relation === "unused") return suggest("route", "explain", aggregate.prefix);
+  if (unattached?.withdrawnPort !== undefined) return suggest("doctor");
   // Routers on separate switches may be separate tenants, which a further attachment would join.
   if (unattached !== null) return unattached.transits.length === 0 ? suggestAttach(unattached) : [];
   const [held] = found.held;

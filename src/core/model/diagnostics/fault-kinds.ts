@@ -33,6 +33,7 @@ interface FaultTraits {
 /** A kind that the controller also reports has the name of its reason code. */
 export const FAULT_KINDS = {
   "port-disabled": { category: "disabled-port", isolates: true, affectsSegment: true },
+  "port-withdrawn": { category: "disabled-port", isolates: true, affectsSegment: true },
   "port-not-bound": { category: null, isolates: false, affectsSegment: false },
   "router-disabled": { category: null, isolates: true, affectsSegment: true },
   "router-port-disabled": { category: "disabled-port", isolates: true, affectsSegment: true },

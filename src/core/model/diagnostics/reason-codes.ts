@@ -6,6 +6,7 @@ const ROUTE_REASONS = {
   "port-without-router": "The transit switch port is not connected to a router.",
   "port-not-in-southbound": "ovn-northd has not created the port's SB Port_Binding yet.",
   "port-not-registered": "The zone's controller has not registered the port in IC-SB yet.",
+  "port-withdrawn": "The port belongs to a deleted transit switch whose name was reused.",
 
   // Routes, both directions
   "router-disabled": "The router is disabled.",
@@ -114,7 +115,6 @@ export const REASON_CODES = {
   "port-address-invalid": "The remote port has an invalid address.",
   "port-address-taken": "The remote port has the same address as another port.",
   "too-many-ports": "The remote zone exceeds this zone's port limit.",
-  "port-withdrawn": "The port belongs to a deleted transit switch whose name was reused.",
   "no-port-binding": "The port has no usable SB Port_Binding.",
   "no-router-port": "The transit switch port has no router-port option.",
   "router-port-missing": "The router port in options:router-port does not exist.",

@@ -97,7 +97,7 @@ export const ENCAP_MARKER_KEY = switchPortIds.string("ic-encap-ip");
 /** The tunnel key for which the controller has made ovn-controller refresh the flows of the port's router port. */
 export const REFRESHED_KEY = switchPortIds.string("interconn-refreshed-key");
 /** Marks a port that the controller has withdrawn. The value is the UUID of the port's deleted Transit_Switch. */
-export const WITHDRAWN_KEY = switchPortIds.string("interconn-withdrawn");
+export const WITHDRAWN_KEY = switchPortIds.string("interconn-withdrawn", "changes-forwarding");
 /** The name that OpenStack shows for the port. Neutron writes it. */
 export const NEUTRON_PORT_NAME_KEY = switchPortIds.string("neutron:port_name");
 

@@ -33,6 +33,7 @@ export const SKIPPED_CASES: Readonly<Record<string, string>> = {
   "IC0416/2": "the fault is in SB rows that are not loaded",
   "IC0416/4": "the fault is in SB rows that are not loaded",
   "IC0418/2": "the testbed moves the port at once, so the drain is never incomplete",
+  "IC0427/2": "the fix only withdraws the port, which the first case then resolves",
   "IC0804/1": "ovn-northd gives the key to the transit switch, so the keys do not differ",
   "IC0804/3": "ovn-northd gives the key to either switch, so the finding does not always occur",
 };
@@ -110,7 +111,7 @@ export const INTENDED_LOSSES: Readonly<Record<string, readonly string[]>> = {
 export const OWN_PATHS: readonly (readonly [cases: string, paths: readonly string[]])[] = [
   [
     `IC0212/1 IC0401/1 IC0403/1 IC0404/1 IC0405/2 IC0406/1 IC0407/1 IC0410/1 IC0412/1 IC0412/2 IC0412/3
-    IC0414/1 IC0415/1 IC0415/2 IC0416/1 IC0810/1`,
+    IC0414/1 IC0415/1 IC0415/2 IC0416/1 IC0427/1 IC0810/1`,
     TENANT_PATHS,
   ],
   // These faults affect a whole zone, or a gateway that both tenants use.

@@ -101,7 +101,7 @@ test("every upper-case word in a command is a placeholder, and such a command ha
 test.each(CASES)("status is not healthier than doctor for $code (case %$)", ({ mutate }) => {
   const { deployment } = diagnoseCase(mutate);
   const report = runChecks(deployment, DOCTOR_CHECKS);
-  const { zones, ic, transits } = deriveStatus(deployment, report);
+  const { zones, ic, transits, detachedRouters } = deriveStatus(deployment, report);
   const byZone = report.findings.flatMap((finding) =>
     (finding.suspectZones ?? [finding.zone]).map((zone) => ({ ...finding, zone })),
   );
@@ -111,7 +111,10 @@ test.each(CASES)("status is not healthier than doctor for $code (case %$)", ({ m
       expect(transits.map(({ state }) => state)).toEqual(["failed", "failed"]);
       continue;
     }
-    const { state } = zones.find((zoneStatus) => zoneStatus.zone === zone) ?? ic;
+    const { state } =
+      detachedRouters.find((router) => router.code === code) ??
+      zones.find((zoneStatus) => zoneStatus.zone === zone) ??
+      ic;
     if (severity === "error") expect(state, code).toBe("failed");
     const degrades = DOCTOR_CHECKS.find((check) => check.code === code)?.degrades;
     if (severity === "warning" && degrades !== undefined) expect(state, code).not.toBe("healthy");

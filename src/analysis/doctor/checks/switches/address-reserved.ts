@@ -4,6 +4,7 @@ import { formatReservationKey } from "#core/model/transit/address-reservations";
 import { findTransitSwitchOfRouterPort } from "#core/model/transit/transit-ports";
 import { hostKey } from "#core/net/port-addresses";
 import type { TransitSwitch } from "#core/schema/ic-nb";
+import { WITHDRAWN_KEY } from "#core/schema/keys/index";
 import { groupByKeys } from "#core/util/group-by";
 import { suggestArgv, suggestCommand } from "#core/util/suggested-commands";
 
@@ -23,8 +24,9 @@ export const addressReserved = defineCheck({
       const router = view.nbIndexes.routerByPort.get(port._uuid);
       const ts = view.icNbIndexes.transitSwitchByName.get(findTransitSwitchOfRouterPort(view, port));
       if (ts === undefined || router === undefined) continue;
-      const switchPorts = view.nbIndexes.switchPortByRouterPort.find(port.name).map(({ name }) => name);
-      const ownNames = [`${zone}/${router.name}`, ...switchPorts];
+      const switchPorts = view.nbIndexes.switchPortByRouterPort.find(port.name);
+      if (switchPorts.some((switchPort) => WITHDRAWN_KEY.has(switchPort))) continue;
+      const ownNames = [`${zone}/${router.name}`, ...switchPorts.map(({ name }) => name)];
       for (const address of port.networks) {
         const reservations = getReservationsByHost(ts).get(hostKey(address) ?? "") ?? [];
         const other = reservations.find(({ owner }) => !ownNames.includes(owner));

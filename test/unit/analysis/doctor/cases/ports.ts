@@ -1,6 +1,7 @@
 /** Cases for the transit switch and port checks. */
 
 import type { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
+import { labelToUuid } from "#test/harness/memory/fixture-database";
 import { createDeploymentWithVms } from "#test/unit/analysis/trace/fixtures";
 import { declarePort } from "#test/unit/deployment/gateway-mutations";
 import { addLeafSwitch } from "../leaf-switch.ts";
@@ -79,6 +80,33 @@ const allowInbound = (dropped: string) => (fixture: DeploymentFixture) =>
       { _uuid: "out", direction: "from-lport", priority: 1, match: dropped, action: "drop" },
     )
     .set("az2.nb", "Logical_Switch", "ts1", { acls: ["in", "out"] });
+
+const FORMER_SWITCH = labelToUuid("icNb", "Transit_Switch", "former");
+
+/** Makes az1's copy of a transit switch represent a deleted switch with the same name. */
+export const missDeletion = (fixture: DeploymentFixture, name = "ts1") =>
+  fixture.set("az1.nb", "Logical_Switch", name, {
+    external_ids: {
+      "interconn-ts-identity": `${labelToUuid("icNb", "IC_NB_Global", "IC_NB_Global")}/${FORMER_SWITCH}`,
+    },
+  });
+
+/** Withdraws az1's port on ts1, and removes the rows that the controllers then delete. */
+export const withdrawPort = (fixture: DeploymentFixture) =>
+  fixture
+    .set("az1.nb", "Logical_Switch_Port", "ts1-az1", {
+      enabled: false,
+      external_ids: { "interconn-withdrawn": FORMER_SWITCH },
+    })
+    .drop("ic.sb", "Port_Binding", "ts1-az1")
+    .drop("ic.sb", "Route", "az1")
+    .set("az2.nb", "Logical_Switch", "ts1", { ports: ["ts1-az2"] })
+    .drop("az2.nb", "Logical_Switch_Port", "ts1-az1")
+    .drop("az2.sb", "Port_Binding", "ts1-az1")
+    .set("az1.nb", "Logical_Router", "lr1", { static_routes: [] })
+    .drop("az1.nb", "Logical_Router_Static_Route", "10.0.2.1/24")
+    .set("az2.nb", "Logical_Router", "lr2", { static_routes: [] })
+    .drop("az2.nb", "Logical_Router_Static_Route", "10.0.1.1/24");
 
 export const PORT_CASES: readonly CheckCase[] = [
   {
@@ -421,6 +449,24 @@ export const PORT_CASES: readonly CheckCase[] = [
     findings: ["IC0421 note"],
     fix: [],
     nearMiss: (fixture) => addTransitSwitchPort(fixture, "localport"),
+  },
+  {
+    code: "IC0427",
+    mutate: withdrawPort,
+    findings: ["IC0303 note", "IC0427 error"],
+    fix: [
+      "az1: ovn-icctl detach --yes --router-port lr1-ts1 az1/lr1 ts1 ?",
+      "az1: ovn-icctl attach --yes --router-port lr1-ts1 az1/lr1 ts1 ?",
+    ],
+    nearMiss: (fixture) => fixture.set("az1.nb", "Logical_Switch_Port", "ts1-az1", { enabled: false }),
+    nearMissFindings: ["IC0412 error"],
+  },
+  {
+    code: "IC0427",
+    mutate: (fixture) => missDeletion(fixture),
+    findings: ["IC0427 error"],
+    fix: ["az1: ovn-icctl sync --once --zone az1"],
+    nearMiss: (fixture) => missDeletion(fixture).runOvnController("az1", "26.03.0"),
   },
   {
     code: "IC0414",
