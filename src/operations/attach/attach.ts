@@ -14,6 +14,7 @@ import {
   ROUTER_PORT_OPTION,
   TRANSIT_SWITCH_KEY,
   TUNNEL_KEY_OPTION,
+  WITHDRAWN_KEY,
 } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import { getInitialPortKey } from "#core/sync/plan/index";
@@ -164,7 +165,8 @@ export interface AttachResult {
 }
 
 /**
- * Creates or updates an attachment. The caller must call `applyGatewayDrains` later in the same transaction.
+ * Creates or updates an attachment. A withdrawn port becomes a new attachment that reuses the rows. The caller must
+ * call `applyGatewayDrains` later in the same transaction.
  *
  * @throws PreconditionError if the attachment conflicts with the zone's rows
  */
@@ -178,6 +180,12 @@ export function ensureAttachment(txn: NbTransaction, spec: AttachmentSpec): Atta
   );
   const routerPort = known?.router._uuid ?? addRouterPort(txn, attachment, spec);
   const switchPort = known?.switch._uuid ?? addTransitSwitchPort(txn, attachment, spec);
+  const isWithdrawn = WITHDRAWN_KEY.has(known?.switch);
+  if (isWithdrawn) {
+    txn.removeKey("Logical_Switch_Port", switchPort, "external_ids", WITHDRAWN_KEY.name);
+    txn.update("Logical_Switch_Port", switchPort, { enabled: null });
+  }
+  const isNew = known === undefined || isWithdrawn;
   if (spec.networks !== null) txn.update("Logical_Router_Port", routerPort, { networks: spec.networks });
   if (spec.mac !== null) txn.update("Logical_Router_Port", routerPort, { mac: spec.mac });
   for (const [option, value] of spec.options)
@@ -185,11 +193,11 @@ export function ensureAttachment(txn: NbTransaction, spec: AttachmentSpec): Atta
     else txn.setKey("Logical_Router_Port", routerPort, "options", option, value);
   setPortGateways(txn, attachment.router._uuid, routerPort, spec);
   // A router that is already attached may deliberately use only static routes.
-  if (spec.routes && known === undefined)
+  if (spec.routes && isNew)
     for (const { _uuid, options } of txn.rows("NB_Global"))
       for (const option of [ADVERTISE_OPTION.name, LEARN_OPTION.name])
         if (!options.has(option)) txn.setKey("NB_Global", _uuid, "options", option, "true");
-  return { router: attachment.router._uuid, routerPort, switchPort, isNew: known === undefined };
+  return { router: attachment.router._uuid, routerPort, switchPort, isNew };
 }
 
 function addRouterPort(

@@ -1,4 +1,5 @@
 import { datumEquals } from "ovsdb-client-ts";
+import { listTransitSwitchPorts } from "#core/model/index";
 import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import { PreconditionError } from "#core/model/tables/database-edit";
 import {
@@ -7,8 +8,10 @@ import {
   FILTER_LEARN_OPTION,
   ROUTE_TAG_OPTION,
   TAG_RULES_OPTION,
+  WITHDRAWN_KEY,
 } from "#core/schema/keys/index";
 import { suggestArgv } from "#core/util/suggested-commands";
+import { findConnectedRouterPort } from "#deployment/ports/resolved-ports";
 import { detectController } from "#deployment/state/controller-release";
 import { applyGatewayDrains } from "../gateway/gateway-drain.ts";
 import { describeDeniedReservations, isReservationDenied } from "../ipam/denied-reservations.ts";
@@ -40,7 +43,7 @@ export async function planSwitchAttach(
 ): Promise<ChangeRequest> {
   const { zone, nb, session } = context;
   const isDenied = await isReservationDenied(session);
-  const { pool } = requireAddressPool(context, ts);
+  const { pool } = requireAddressPool(context, ts, listWithdrawnAddresses(context, ts));
   const { router, ports: allPorts } = readAttachment(context, ts);
   const ports = selectPorts(context, ts, allPorts, options);
   const defaults = getDefaultPortNames(zone, router, ts);
@@ -56,8 +59,12 @@ export async function planSwitchAttach(
       ? addresses
       : (existing?.networks ??
         chooseAddresses(context, pool, { transitSwitch: ts, owner: getReservationOwner(context) }));
-  const isUnchanged = existing !== undefined && datumEquals([...networks].sort(), existing.networks);
-  const routeWarnings = routes && ports === undefined ? await findRouteOptionWarnings(context) : [];
+  // The reservations of a withdrawn port were deleted with its switch.
+  const isWithdrawn = WITHDRAWN_KEY.has(ports?.switch);
+  const isUnchanged =
+    !isWithdrawn && existing !== undefined && datumEquals([...networks].sort(), existing.networks);
+  const routeWarnings =
+    routes && (ports === undefined || isWithdrawn) ? await findRouteOptionWarnings(context) : [];
   const state = session.deployment().loadedZones.get(zone);
   const desired: AttachmentSpec = {
     router: router.name,
@@ -97,6 +104,18 @@ export async function planSwitchAttach(
   reservation.fill(planned);
   const denied = describeDeniedReservations(session, planned, () => addresses.length > 0);
   return { edits: [attachEdit], errors, warnings: [...warnings, ...denied] };
+}
+
+/**
+ * Lists the addresses of the withdrawn ports on a switch. A new port with such an address could derive the same MAC,
+ * for which the zone of the withdrawn port has a flow that drops packets.
+ */
+function listWithdrawnAddresses({ session }: AttachmentContext, ts: string): string[] {
+  return [...session.deployment().loadedZones.values()].flatMap(({ view }) =>
+    listTransitSwitchPorts(view, ts)
+      .filter((port) => WITHDRAWN_KEY.has(port))
+      .flatMap(({ name }) => findConnectedRouterPort(view, name)?.networks ?? []),
+  );
 }
 
 /**

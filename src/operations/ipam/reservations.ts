@@ -28,11 +28,13 @@ interface OpenIcDatabases {
 /**
  * Returns a transit switch and its address pool.
  *
+ * @param unregistered further addresses on the switch, which the IC databases do not show
  * @throws PreconditionError if the switch does not exist
  */
 export function requireAddressPool(
   { icNb, icSb }: OpenIcDatabases,
   name: string,
+  unregistered: readonly string[] = [],
 ): { readonly ts: TransitSwitch; readonly pool: AddressPool } {
   const ts = icNb.table("Transit_Switch").index(["name"]).get(name);
   if (ts === undefined) {
@@ -53,7 +55,8 @@ export function requireAddressPool(
     .flatMap((uuid) => icNb.table("Transit_Switch_Port").get(uuid) ?? [])
     .filter((port) => !registered.some(({ logical_port }) => logical_port === port.name))
     .map((port) => ({ logical_port: port.name, address: port.addresses.join(" ") }));
-  return { ts, pool: new AddressPool(ts, [...registered, ...declared]) };
+  const others = unregistered.map((address) => ({ logical_port: "", address }));
+  return { ts, pool: new AddressPool(ts, [...registered, ...declared, ...others]) };
 }
 
 /** The tables for reservations and for `ZONE/SWITCH`. Reservations do not affect forwarding in any zone. */

@@ -16,7 +16,7 @@ import type { ChangeSession } from "../pipeline/index.ts";
 import { listObsoleteIcObjects } from "./apply-ic.ts";
 import type { DesiredAttachment, ZoneRequest } from "./apply-zone.ts";
 import { listDesiredAttachments, listObsoleteAttachments, locateAttachment } from "./apply-zone.ts";
-import { findExistingPort, findRouter, listAttachedPorts } from "./existing-ports.ts";
+import { findExistingPort, findRouter, findWithdrawnPort, listAttachedPorts } from "./existing-ports.ts";
 import { withLocation } from "./location.ts";
 import type { Manifest } from "./manifest.ts";
 
@@ -117,8 +117,11 @@ class AddressAllocator {
   complete(zone: string, attachment: DesiredAttachment): DesiredAttachment {
     const { router, transitSwitch, spec } = attachment;
     const view = this.#session.deployment().loadedZones.get(zone)?.view;
-    if (spec.networks !== undefined || view === undefined || hasRouterPort(zone, view, attachment))
-      return attachment;
+    if (spec.networks !== undefined || view === undefined) return attachment;
+    // The reservations of a withdrawn port were deleted with its switch.
+    const withdrawn = findWithdrawnPort(view, attachment)?.routerPort.networks;
+    if (withdrawn !== undefined) return { ...attachment, spec: { ...spec, networks: withdrawn } };
+    if (hasRouterPort(zone, view, attachment)) return attachment;
     const pool = this.#getPool(transitSwitch);
     if (pool === undefined) return attachment;
     const owner = getReservationOwner({ zone, router });

@@ -4,6 +4,7 @@ import { getConfiguredPriority } from "#core/model/gateways/gateways";
 import type { ZoneView } from "#core/model/index";
 import { listRouterPorts } from "#core/model/index";
 import { findTransitSwitchOfRouterPort } from "#core/model/transit/transit-ports";
+import { WITHDRAWN_KEY } from "#core/schema/keys/index";
 import type {
   GatewayChassis,
   HAChassis,
@@ -41,16 +42,31 @@ export function listAttachedPorts(view: ZoneView, router: LogicalRouter | undefi
     });
 }
 
+/** Like `listAttachedPorts`, but omits the withdrawn ports, which belong to a deleted switch. */
+export function listLivePorts(view: ZoneView, router: LogicalRouter | undefined): AttachedPort[] {
+  return listAttachedPorts(view, router).filter(({ switchPort }) => !WITHDRAWN_KEY.has(switchPort));
+}
+
 export function findRouter(view: ZoneView, name: string): LogicalRouter | undefined {
   return view.nb.Logical_Router.index("name").get(name);
 }
 
-/** Returns the existing port that matches a declaration, or undefined if the port must be created. */
-export function findExistingPort(
+/** Returns the existing port that matches a declaration, or undefined if the attachment is new. */
+export function findExistingPort(view: ZoneView, attachment: DesiredAttachment): AttachedPort | undefined {
+  return listMatchingPorts(view, attachment).find(({ switchPort }) => !WITHDRAWN_KEY.has(switchPort));
+}
+
+/** Returns the withdrawn port whose rows a declaration reuses, if there is one. */
+export function findWithdrawnPort(view: ZoneView, attachment: DesiredAttachment): AttachedPort | undefined {
+  const [first] = listMatchingPorts(view, attachment);
+  return findExistingPort(view, attachment) === undefined ? first : undefined;
+}
+
+function listMatchingPorts(
   view: ZoneView,
   { router, transitSwitch, spec }: DesiredAttachment,
-): AttachedPort | undefined {
-  return listAttachedPorts(view, findRouter(view, router)).find(
+): AttachedPort[] {
+  return listAttachedPorts(view, findRouter(view, router)).filter(
     (port) =>
       port.transitSwitch === transitSwitch &&
       port.routerPort.name === (spec.router_port ?? port.routerPort.name),

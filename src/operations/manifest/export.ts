@@ -13,7 +13,7 @@ import { DOMAIN_SELECTOR } from "#deployment/state/deployment-scope";
 import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
 import { DEPLOYMENT, UNNAMED_ZONE } from "#deployment/state/deployment-state";
 import { isTransitSettingKey } from "./apply-ic.ts";
-import { listAttachedPorts, listGroupPriorities, listPriorities } from "./existing-ports.ts";
+import { listGroupPriorities, listLivePorts, listPriorities } from "./existing-ports.ts";
 import type { AttachmentManifest, ChassisPriorities, Manifest, ZoneManifest } from "./manifest.ts";
 import { getUndrainedOptions, isOwnershipKey } from "./ownership.ts";
 import { chooseManifestName, selectTenantRows } from "./tenant-rows.ts";
@@ -105,7 +105,7 @@ function exportZone({ view }: LoadedZone, isSelected: RowFilter): ZoneManifest |
   const routers = [...view.nb.Logical_Router].filter(isSelected).flatMap((router) => {
     const { name, options } = router;
     const attachments = new Map<string, AttachmentManifest[]>();
-    for (const { transitSwitch, routerPort: port, switchPort } of listAttachedPorts(view, router)) {
+    for (const { transitSwitch, routerPort: port, switchPort } of listLivePorts(view, router)) {
       const group = view.nb.HA_Chassis_Group.follow(port.ha_chassis_group);
       const gateways = view.nb.Gateway_Chassis.follow(port.gateway_chassis);
       if (group !== undefined && isSelected(group)) groups.set(group.name, listGroupPriorities(view, group));

@@ -6,7 +6,7 @@ import { compareNatural } from "#core/util/natural-order";
 import type { RoutingDomain } from "#deployment/domains/routing-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { TRANSIT_KINDS } from "./apply-ic.ts";
-import { listAttachedPorts } from "./existing-ports.ts";
+import { listLivePorts } from "./existing-ports.ts";
 import { DEFAULT_MANIFEST_NAME } from "./manifest.ts";
 import { getCreator, listOwners } from "./ownership.ts";
 
@@ -67,7 +67,7 @@ export function selectTenantRows(
 
 function listZoneRows(view: ZoneView, routerUuids: readonly string[]): Uuid[] {
   const routers = view.nb.Logical_Router.follow(routerUuids);
-  const ports = routers.flatMap((router) => listAttachedPorts(view, router));
+  const ports = routers.flatMap((router) => listLivePorts(view, router));
   const routerPorts = new Set<Uuid>(ports.map(({ routerPort }) => routerPort._uuid));
   const sharedGroups = new Set(
     [...view.nb.Logical_Router_Port].flatMap((port) =>

@@ -15,6 +15,7 @@
 import { formatIdentity } from "#analysis/doctor/index";
 import type { RouterPair } from "#analysis/reachability/index";
 import { joinKey } from "#core/model/index";
+import { WITHDRAWN_KEY } from "#core/schema/keys/index";
 import { groupByKeys } from "#core/util/group-by";
 import { compareNatural } from "#core/util/natural-order";
 import type { Hint, Problem } from "#core/util/problem";
@@ -227,7 +228,8 @@ function listOpenedTags(
 ): string[] {
   const [old, now] = [before, after].map(({ loadedZones }) => {
     const view = loadedZones.get(port.zone)?.view;
-    return view && findConnectedRouterPort(view, port.name);
+    const isWithdrawn = WITHDRAWN_KEY.has(view?.nbIndexes.switchPortByName.get(port.name));
+    return view === undefined || isWithdrawn ? undefined : findConnectedRouterPort(view, port.name);
   });
   if (now === undefined || now === old) return [];
   const others = [...portsByTenant.keys()].flatMap((tag) => (tag === null || tag === port.tag ? [] : tag));
