@@ -58,6 +58,11 @@ export {
   formatGracePeriod,
   getRequestedGraceSeconds,
 } from "./recovery/ic-sb-grace-period.ts";
+export {
+  findFormerSwitchUuid,
+  formatSwitchIdentity,
+  listLeftoverPorts,
+} from "./recovery/recreated-switches.ts";
 export { hasDynamicRouting, isDynamicIcRoute } from "./routing/dynamic-routing.ts";
 export type { Aggregate, RouterAndPort } from "./routing/route-aggregates.ts";
 export {
@@ -131,11 +136,6 @@ export {
   listDynamicRoutes,
 } from "./transit/datapaths.ts";
 export { summarizeMissingDatapaths } from "./transit/missing-datapaths.ts";
-export {
-  findFormerSwitchUuid,
-  formatSwitchIdentity,
-  listLeftoverPorts,
-} from "./transit/recreated-switches.ts";
 export {
   describeDuplicateTransitMarker,
   findContendedTransitRouter,

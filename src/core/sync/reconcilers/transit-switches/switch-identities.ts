@@ -14,7 +14,12 @@ import {
   listLeftoverPorts,
   oldAndNewRows,
 } from "#core/model/index";
-import { SWITCH_IDENTITY_KEY, TRANSIT_SWITCH_KEY, WITHDRAWN_KEY } from "#core/schema/keys/index";
+import {
+  SWITCH_IDENTITY_KEY,
+  TRANSIT_SWITCH_KEY,
+  TUNNEL_KEY_OPTION,
+  WITHDRAWN_KEY,
+} from "#core/schema/keys/index";
 import type { ControllerView } from "#core/sync/plan/controller-view";
 import type { Plan, Reconciler } from "#core/sync/plan/index";
 import { ALL_KEYS, updateRow } from "#core/sync/plan/index";
@@ -55,7 +60,11 @@ function withdrawPorts(view: ControllerView, plan: Plan, transitSwitch: string, 
     updateRow(view, plan, "nb", "Logical_Switch_Port", port, {
       // An enabled port would still carry the packets of static routes, and reach the local routers on the switch.
       columns: { enabled: false },
-      mapKeys: { external_ids: { [WITHDRAWN_KEY.name]: former } },
+      // IC-SB may give the tunnel key to another port, and ovn-northd honors only one request for a key.
+      mapKeys: {
+        external_ids: { [WITHDRAWN_KEY.name]: former },
+        options: { [TUNNEL_KEY_OPTION.name]: null },
+      },
       why: `switch-identities: port ${port.name} belongs to a deleted transit switch with the name ${transitSwitch}`,
     });
 }

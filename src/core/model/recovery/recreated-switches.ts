@@ -11,10 +11,10 @@ import {
   WITHDRAWN_KEY,
 } from "../../schema/keys/index.ts";
 import type { LogicalSwitchPort } from "../../schema/nb.ts";
-import { isIcDatabaseReplaced } from "../recovery/ic-database-reset.ts";
+import { findSwitchForTransitSwitch } from "../transit/transit-claims.ts";
+import { resolveTransitPort } from "../transit/transit-ports.ts";
 import type { ZoneView } from "../zone/zone-view.ts";
-import { findSwitchForTransitSwitch } from "./transit-claims.ts";
-import { resolveTransitPort } from "./transit-ports.ts";
+import { isIcDatabaseReplaced } from "./ic-database-reset.ts";
 
 /** Returns the value of `SWITCH_IDENTITY_KEY` for a transit switch, or undefined if IC-NB lacks one of its parts. */
 export function formatSwitchIdentity(view: ZoneView, transitSwitch: string): string | undefined {
