@@ -59,8 +59,8 @@ export interface PacketDeployment {
   /** Commands for `Lab.run`. The controllers become idle after each step. */
   readonly steps: readonly (readonly string[])[];
   readonly hosts: readonly PacketHost[];
-  /** The controller of all zones. The default is this project's. */
-  readonly controller?: ControllerImplementation;
+  /** The controller of all zones, or a function that returns a zone's controller or null. Default: this project's. */
+  readonly controller?: ControllerImplementation | ((zone: string) => ControllerImplementation | null);
 }
 
 export interface PacketFlow {
@@ -175,14 +175,14 @@ export class PacketOracle {
    * deployment.
    */
   async deploy(deployment: PacketDeployment): Promise<void> {
-    const { zones, steps, hosts, controller } = deployment;
+    const { zones, steps, hosts, controller = "ovn-ic-tools" } = deployment;
     this.#chassis = this.#allChassis.filter(({ zone }) => zones.includes(zone.name));
     this.#hosts = hosts;
     await this.configureChassis(deployment);
     await this.lab.reset(zones);
     for (const chassis of this.#chassis) if (chassis.isControllerKilled) await chassis.startController();
     await this.#waitForChassis(this.#chassis);
-    await this.lab.startControllers(() => controller ?? "ovn-ic-tools");
+    await this.lab.startControllers(typeof controller === "function" ? controller : () => controller);
     for (const commands of steps) {
       await this.lab.run(commands);
       await this.lab.settle();
