@@ -72,6 +72,7 @@ export const sb = {
         options: { type: { key: "string", value: "string", min: 0, max: "unlimited" } },
         datapath: { type: { key: { type: "uuid", refTable: "Datapath_Binding" } } },
         tunnel_key: { type: { key: { type: "integer", minInteger: 1, maxInteger: 32767 } } },
+        virtual_parent: { type: { key: "string", min: 0, max: 1 } },
         chassis: { type: { key: { type: "uuid", refTable: "Chassis", refType: "weak" }, min: 0, max: 1 } },
         additional_chassis: {
           type: { key: { type: "uuid", refTable: "Chassis", refType: "weak" }, min: 0, max: "unlimited" },

@@ -59,17 +59,9 @@ const IGNORED_COLUMNS_BY_TABLE: {
 };
 
 /**
- * The map keys that are ignored in comparisons. They hold internal UUIDs, or record that RBAC is enabled or that flows
- * were refreshed.
+ * The map keys that are ignored in comparisons. They hold internal UUIDs or record that RBAC is enabled.
  */
-const IGNORED_MAP_KEYS = new Set([
-  "lr-id",
-  "nb-id",
-  "router-id",
-  "ovn-ic-rbac",
-  "interconn-ts-identity",
-  "interconn-refreshed-key",
-]);
+const IGNORED_MAP_KEYS = new Set(["lr-id", "nb-id", "router-id", "ovn-ic-rbac", "interconn-ts-identity"]);
 /** Map keys that OVN's ovn-ic writes only in 25.03 and later. */
 const NEWER_KEYS = new Set(["ic-vxlan_mode"]);
 /** Columns that OVN's ovn-ic writes only in 26.03 and later. */

@@ -109,7 +109,8 @@ export class MemoryZone {
   /** Like `change`, for untyped rows. */
   edit(database: DatabaseName, edits: readonly AnyEdit[]): AppliedChanges {
     const changes = this.#database(database).edit(edits);
-    this.view.trackChanges(database, changes);
+    // Track reassigned rows, as the real controller does for each database update.
+    this.view.reassignedRows.handleChanges(database, changes, this.view.zone);
     const before = this.view.identity;
     const identityChanged =
       affectsZoneIdentity(this.view, database, changes) &&

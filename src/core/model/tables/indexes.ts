@@ -9,7 +9,6 @@ import { listVipPrefixes } from "../../net/vips.ts";
 import {
   DATAPATH_ROUTER_KEY,
   PORT_ROUTER_KEY,
-  REFRESH_OPTION,
   ROUTER_PORT_OPTION,
   TRANSIT_ROUTER_OPTION,
   TRANSIT_SWITCH_KEY,
@@ -90,10 +89,6 @@ export function createSbIndexes(tables: CountedTables<Schemas["sb"]>) {
     chassisByName: tables.Chassis.index("name"),
     portByName: tables.Port_Binding.index("logical_port"),
     portByChassis: tables.Port_Binding.indexBy("bound chassis", getBoundChassisUuid),
-    /** This index covers only `REFRESH_OPTION`. */
-    portByOption: tables.Port_Binding.indexBy("option", (row) =>
-      REFRESH_OPTION.has(row) ? REFRESH_OPTION.name : undefined,
-    ),
     portByDatapath: tables.Port_Binding.index("datapath"),
     datapathByRouter: tables.Datapath_Binding.indexBy(
       "router",

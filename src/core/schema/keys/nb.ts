@@ -94,8 +94,6 @@ export const MAX_RATE_OPTION = switchPortOptions.string("qos_max_rate");
 const switchPortIds = defineColumn<LogicalSwitchPort, "external_ids">("external_ids");
 /** Records that the controller, rather than the CMS, has set the port's `requested-encap-ip`. */
 export const ENCAP_MARKER_KEY = switchPortIds.string("ic-encap-ip");
-/** The tunnel key for which the controller has made ovn-controller refresh the flows of the port's router port. */
-export const REFRESHED_KEY = switchPortIds.string("interconn-refreshed-key");
 /** Marks a port that the controller has withdrawn. The value is the UUID of the port's deleted Transit_Switch. */
 export const WITHDRAWN_KEY = switchPortIds.string("interconn-withdrawn", "changes-forwarding");
 /** The name that OpenStack shows for the port. Neutron writes it. */

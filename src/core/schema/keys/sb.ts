@@ -41,8 +41,6 @@ export const DATAPATH_TRANSIT_SWITCH_KEY = datapathIds.string("interconn-ts");
 const portOptions = defineColumn<PortBinding, "options">("options");
 /** The name of the port at the other end of a link. ovn-northd writes it. */
 export const PEER_OPTION = portOptions.string("peer");
-/** The tunnel key of the peer. The controller sets it briefly, so that ovn-controller refreshes the port's flows. */
-export const REFRESH_OPTION = portOptions.string("interconn-refresh");
 /** The router port that a `chassisredirect` port represents. ovn-northd writes it. */
 export const DISTRIBUTED_PORT_OPTION = portOptions.string("distributed-port");
 

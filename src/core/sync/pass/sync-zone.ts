@@ -11,7 +11,6 @@
  *
  * State that restarts in each run, without an effect on traffic:
  * - The grace timer of a port without a gateway. The run waits up to 5 s, and the routes stay meanwhile.
- * - The wait for ovn-northd to remove the option that refreshes a port's flows. The run waits up to 5 s.
  * - Conflict dampening and duplicate zone detection. Each run repeats a write that a daemon would only delay.
  * - Backoff, bisection and insertion tracking. The run waits for three failures.
  * - Lock timers, the handover and the failover queue. They end with the connection, or with the run's last write.

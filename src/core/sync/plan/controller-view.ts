@@ -1,13 +1,11 @@
 /** The input to reconcilers: a zone's rows, and the state that only a running or simulated controller has. */
-import type { ChangeSet, OvsSchema } from "ovsdb-client-ts";
-import type { DatabaseName, TableKey, ZoneOwnedRow, ZoneSources } from "#core/model/index";
+import type { TableKey, ZoneOwnedRow, ZoneSources } from "#core/model/index";
 import { memoizeByIdentity, ZoneView } from "#core/model/index";
 import type { ZoneIdentity } from "#core/model/zone/zone-identity";
 import { NO_IDENTITY } from "#core/model/zone/zone-identity";
 import type { ZoneViewOptions } from "#core/model/zone/zone-view";
 import { GraceTimers } from "./grace-timers.ts";
 import { ReassignedRowTracker } from "./reassigned-rows.ts";
-import { RefreshedPortTracker } from "./refreshed-ports.ts";
 import { ReplacedSwitchTracker } from "./replaced-switches.ts";
 
 /** Scheduler state that affects reconciliation. */
@@ -63,10 +61,11 @@ const DEFAULT_CONTEXT: ReconcileContext = {
 };
 
 export class ControllerView extends ZoneView {
-  /** The IC-SB rows that another client has reassigned from this zone to a different zone. */
+  /**
+   * The IC-SB rows that another client has reassigned from this zone to a different zone. The scheduler keeps
+   * this tracker up to date.
+   */
   readonly reassignedRows = new ReassignedRowTracker();
-  /** The ports whose flows have been refreshed since their tunnel key last changed. */
-  readonly refreshedPorts = new RefreshedPortTracker();
   /** The transit switches that were replaced in one update. The controller keeps this tracker up to date. */
   readonly replacedSwitches = new ReplacedSwitchTracker();
   /**
@@ -130,12 +129,6 @@ export class ControllerView extends ZoneView {
     if (!this.hasRbac) return null;
     const { name } = this.currentIdentity;
     return name === "" || this.icSbIndexes.zoneByName.has(name) ? this.rowName : name;
-  }
-
-  /** Updates the facts that only a change shows, and no later state. Call this method for every batch of changes. */
-  trackChanges<S extends OvsSchema>(database: DatabaseName, changes: ChangeSet<S>): void {
-    this.reassignedRows.handleChanges(database, changes, this.zone);
-    this.refreshedPorts.handleChanges(database, changes);
   }
 
   /** Runs `work` with a temporarily modified context. */

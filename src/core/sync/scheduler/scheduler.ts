@@ -240,7 +240,7 @@ export class Scheduler {
   /** Enqueues the work items affected by changes to a replica. `now` is monotonic time in milliseconds. */
   handleChanges<S extends OvsSchema>(database: DatabaseName, changes: ChangeSet<S>, now: number): void {
     this.#duplicateZoneDetector.handleChanges(database, changes, now);
-    this.#view.trackChanges(database, changes);
+    this.#view.reassignedRows.handleChanges(database, changes, this.#view.zone);
     if (
       this.#identityChanged(database, changes, now) ||
       (database === "icSb" && changesMisownedRows(this.#view, changes))

@@ -13,7 +13,7 @@ import type {
 } from "../plan/index.ts";
 import { describeSimulatedRows, formatWorkItemName, omitHeldDeletions, planFullPass } from "../plan/index.ts";
 import { applyRequestedKeys } from "./simulated-keys.ts";
-import { bindRemotePorts, removeRefreshOptions } from "./simulated-northd.ts";
+import { bindRemotePorts } from "./simulated-northd.ts";
 import { copyDatabases, SimulatedZone } from "./simulated-zone.ts";
 
 /**
@@ -53,10 +53,7 @@ export async function simulate(
   const original = new ZoneView(sources);
   const run = new SimulationRun(
     zone,
-    async () =>
-      (await bindRemotePorts(zone)) ||
-      (await applyRequestedKeys(zone, original)) ||
-      removeRefreshOptions(zone),
+    async () => (await bindRemotePorts(zone)) || applyRequestedKeys(zone, original),
   );
   const { view } = zone;
   // The timers expire last, because the controller's own changes can end a fault.

@@ -13,7 +13,6 @@ import type { ZoneView } from "#core/model/index";
 import { formatRedirectPortName, hasGatewayChassis, isLocalChassis } from "#core/model/index";
 import {
   PEER_OPTION,
-  REFRESH_OPTION,
   REQUESTED_CHASSIS_OPTION,
   ROUTER_CHASSIS_OPTION,
   ROUTER_PORT_OPTION,
@@ -36,14 +35,6 @@ export async function bindRemotePorts(zone: SimulatedZone): Promise<boolean> {
     zone.preconditions.set(binding, "northd has bound the port");
   }
   return writer.commit();
-}
-
-/** Removes `REFRESH_OPTION`, as ovn-northd removes every option that it has not set. Returns whether any row changed. */
-export async function removeRefreshOptions({ view, databases }: SimulatedZone): Promise<boolean> {
-  const transaction = databases.sb.transaction();
-  for (const { _uuid } of view.sbIndexes.portByOption.find(REFRESH_OPTION.name))
-    transaction.removeKey("Port_Binding", _uuid, "options", REFRESH_OPTION.name);
-  return (await transaction.commit()).status === "committed";
 }
 
 /**

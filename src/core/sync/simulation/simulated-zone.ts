@@ -40,7 +40,7 @@ export class SimulatedZone {
       // The cast is safe, because the change listener does not depend on the schema.
       const database = this.databases[name] as unknown as MemoryDatabase<OvsSchema>;
       database.subscribe((changes: ChangeSet) => {
-        this.view.trackChanges(name, changes);
+        this.view.reassignedRows.handleChanges(name, changes, this.view.zone);
         this.view.passCache.run(() => this.#requeueAffectedItems(name, changes));
         for (const { table, uuid, old, new: row } of changes)
           if (old === null && row !== null)

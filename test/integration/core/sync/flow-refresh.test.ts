@@ -17,11 +17,10 @@ async function startZoneWithNewPort(): Promise<Sandbox> {
 
 async function expectRefreshed(sandbox: Sandbox): Promise<void> {
   const key = await sandbox.run("ovn-ic-sbctl", ["get", "Port_Binding", "ts1-az1", "tunnel_key"]);
-  const record = ["get", "Logical_Switch_Port", "ts1-az1", "external_ids:interconn-refreshed-key"];
-  expect(await sandbox.run("ovn-nbctl", record, "az1")).toBe(`"${key.trim()}"\n`);
-  expect(await sandbox.run("ovn-sbctl", ["get", "Port_Binding", "lr1-ts1", "options"], "az1")).toBe(
-    "{peer=ts1-az1}\n",
-  );
+  // ovn-northd must keep the value, or ovn-controller could miss the change.
+  await sandbox.run("ovn-nbctl", ["--wait=sb", "sync"], "az1");
+  const mark = await sandbox.run("ovn-sbctl", ["get", "Port_Binding", "lr1-ts1", "virtual_parent"], "az1");
+  expect(mark).toBe(`interconn-peer-key-${key}`);
   expect(parseJsonOutput((await runSyncCommand(sandbox, "--json")).stdout)).toMatchObject({
     transactions: 0,
   });
@@ -29,12 +28,11 @@ async function expectRefreshed(sandbox: Sandbox): Promise<void> {
 
 test("a pass completes the refresh, and its dry run predicts the changes", async () => {
   const sandbox = await startZoneWithNewPort();
-  // The fourth update is the removal of the option, if ovn-northd is slow.
   for (const options of [["--dry-run"], []]) {
     const { stdout } = await runSyncCommand(sandbox, "--json", ...options);
     expect(parseJsonOutput(stdout)).toMatchObject({
       inserted: 2,
-      updated: expect.toBeOneOf([3, 4]),
+      updated: 2,
       deleted: 0,
     });
   }
@@ -49,15 +47,6 @@ test("without ovn-northd, a pass leaves the refresh to the next one", async () =
     status: 4,
   });
   await northd?.start();
-  expect(await runSyncCommand(sandbox)).toMatchObject({ status: 0 });
-  await expectRefreshed(sandbox);
-});
-
-test("a pass removes an option that stays", async () => {
-  const sandbox = await startZoneWithNewPort();
-  await runSyncCommand(sandbox);
-  await sandbox.processes.get("az1/northd")?.stop();
-  await sandbox.run("ovn-sbctl", ["set", "Port_Binding", "lr1-ts1", "options:interconn-refresh=1"], "az1");
   expect(await runSyncCommand(sandbox)).toMatchObject({ status: 0 });
   await expectRefreshed(sandbox);
 });

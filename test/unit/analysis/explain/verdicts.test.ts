@@ -145,10 +145,9 @@ test("a prefix within an aggregate is not unused if it has a subnet", () => {
 
 test("a router does not learn from its own zone if OVN's controller ignores lr-id", () => {
   const keepRouterId: FixtureMutation = (fixture) =>
-    fixture.set("ic.sb", "Route", "az1", {
-      nexthop: "169.254.100.9",
-      external_ids: { "lr-id": nbUuid("Logical_Router", "lr9") },
-    });
+    fixture
+      .add("az1.nb", "Logical_Router", { name: "lr9" })
+      .set("ic.sb", "Route", "az1", { external_ids: { "lr-id": nbUuid("Logical_Router", "lr9") } });
   const getReason = (release: string) => {
     const { paths } = explain([runOvn(release), keepRouterId], {
       text: "10.0.1.0/24",

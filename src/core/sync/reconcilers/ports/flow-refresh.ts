@@ -3,12 +3,11 @@
  * switch port names.
  *
  * ovn-northd gives a new port a key, which the key from IC-SB then replaces. Before OVN 24.03.2, ovn-controller keeps
- * the old key in the flows of the router port until that port's binding changes. The refresh has three steps, each of
- * which waits for the previous one, so that a controller that is killed leaves no step undone:
+ * the old key in the flows of the router port until that port's binding changes. When SB has the requested key, the
+ * controller therefore writes the key to `virtual_parent` of that binding. OVN uses the column only for virtual ports.
  *
- * 1. When SB has the requested key, set `REFRESH_OPTION` on the binding of the router port.
- * 2. Record the key in `REFRESHED_KEY` of the switch port.
- * 3. Remove the option if ovn-northd has not done so after `REMOVAL_GRACE_PERIOD_MS`.
+ * The value must stay. ovn-northd would remove a new option within milliseconds, and the server can merge the two
+ * changes into none before it notifies ovn-controller. The value also shows that the refresh is done.
  */
 import type { ZoneView } from "#core/model/index";
 import {
@@ -22,33 +21,20 @@ import { getNorthdVersion, versionHasBehavior } from "#core/model/releases/relea
 import {
   NORTHD_VERSION_OPTION,
   PEER_OPTION,
-  REFRESH_OPTION,
-  REFRESHED_KEY,
   TRANSIT_SWITCH_KEY,
   TUNNEL_KEY_OPTION,
 } from "#core/schema/keys/index";
 import type { LogicalSwitchPort } from "#core/schema/nb";
 import type { PortBinding } from "#core/schema/sb";
-import type { Plan, Reconciler } from "#core/sync/plan/index";
+import type { Reconciler } from "#core/sync/plan/index";
 import { ALL_KEYS, updateRow } from "#core/sync/plan/index";
 import { listLocalTransitPorts } from "../shared/monitor-conditions.ts";
 import { getPortIndexes } from "./tables.ts";
 
-/** How long ovn-northd has to remove the option. It does so at once, unless it is stopped or busy. */
-const REMOVAL_GRACE_PERIOD_MS = 5000;
-
 export const flowRefreshReconciler: Reconciler = {
   name: "flow-refresh",
-  writes: ["nb", "sb"],
+  writes: ["sb"],
   dependsOnLeader: false,
-  gracePeriod: {
-    listSubjects: (view) =>
-      view.sbIndexes.portByOption
-        .find(REFRESH_OPTION.name)
-        .map(({ logical_port: name }) => ({ name, isFaulty: true, periodMs: REMOVAL_GRACE_PERIOD_MS })),
-    keysForSubject: (view, name) =>
-      view.sbIndexes.portByName.find(name).map((binding) => keysForBinding(view, binding)),
-  },
   watches: {
     nb: {
       NB_Global: (change) => (isOptionChanged(change, NORTHD_VERSION_OPTION) ? ALL_KEYS : []),
@@ -63,7 +49,9 @@ export const flowRefreshReconciler: Reconciler = {
     },
     sb: {
       Port_Binding: (change, view) =>
-        (["logical_port", "tunnel_key", "options"] as const).some((column) => isColumnChanged(change, column))
+        (["logical_port", "tunnel_key", "options", "virtual_parent"] as const).some((column) =>
+          isColumnChanged(change, column),
+        )
           ? oldAndNewRows(change).flatMap((binding) => keysForBinding(view, binding))
           : [],
     },
@@ -79,13 +67,12 @@ export const flowRefreshReconciler: Reconciler = {
     const link = findLink(view, view.nbIndexes.switchPortByName.get(name));
     if (link === undefined) return;
     const { port, peer, key } = link;
-    // The key may return to the recorded value, and that is a change too.
-    if (key !== TUNNEL_KEY_OPTION.get(port)) recordKey(view, plan, port, null);
-    else if (key === REFRESHED_KEY.get(port)) {
-      if (view.graceTimers.getState(peer.logical_port) === "expired") setOption(view, plan, peer, null);
-    } else if (key === REFRESH_OPTION.get(peer) || view.refreshedPorts.has(name, key))
-      recordKey(view, plan, port, key);
-    else setOption(view, plan, peer, key);
+    // Remove the value while SB has another key, because the return to the requested key is a change too.
+    const value = key === TUNNEL_KEY_OPTION.get(port) ? `interconn-peer-key-${key}` : null;
+    updateRow(view, plan, "sb", "Port_Binding", peer, {
+      columns: { virtual_parent: value },
+      why: `flow-refresh: ovn-controller before 24.03.2 keeps the old tunnel key of port ${name}`,
+    });
   },
 };
 
@@ -127,22 +114,6 @@ function keysForBinding(view: ZoneView, binding: PortBinding): string[] {
     view,
     bindings.flatMap(({ logical_port: name }) => view.nbIndexes.switchPortByName.find(name)),
   );
-}
-
-function recordKey(view: ZoneView, plan: Plan, port: LogicalSwitchPort, key: string | null): void {
-  updateRow(view, plan, "nb", "Logical_Switch_Port", port, {
-    columns: {},
-    mapKeys: { external_ids: { [REFRESHED_KEY.name]: key } },
-    why: `flow-refresh: record the tunnel key that the flows of port ${port.name} use`,
-  });
-}
-
-function setOption(view: ZoneView, plan: Plan, peer: PortBinding, key: string | null): void {
-  updateRow(view, plan, "sb", "Port_Binding", peer, {
-    columns: {},
-    mapKeys: { options: { [REFRESH_OPTION.name]: key } },
-    why: `flow-refresh: ovn-controller before 24.03.2 keeps the old tunnel key of port ${PEER_OPTION.get(peer)}`,
-  });
 }
 
 /**

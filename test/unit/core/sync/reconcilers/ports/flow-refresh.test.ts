@@ -1,4 +1,4 @@
-// The steps that make an old ovn-controller use the new tunnel key of a port.
+// The write that makes an old ovn-controller use the new tunnel key of a port.
 import { describe, expect, test } from "vitest";
 import { flowRefreshReconciler, listPortsAwaitingKey } from "#core/sync/reconcilers/ports/flow-refresh";
 import type { FixtureRow, FixtureRows, MemoryZone } from "#test/harness/memory/memory-zone";
@@ -9,11 +9,11 @@ interface Link {
   readonly version?: string | null;
   readonly port?: FixtureRow<"nb", "Logical_Switch_Port">;
   readonly key?: number;
-  readonly peerOptions?: Record<string, string>;
+  readonly mark?: string | null;
 }
 
 /** Switch port p1 on ts1, which requests the key 7, and the binding of its router port lrp1. */
-function link({ version = "23.03.1", port, key = 7, peerOptions }: Link = {}): FixtureRows {
+function link({ version = "23.03.1", port, key = 7, mark = null }: Link = {}): FixtureRows {
   return mergeRows(twoZones(version === null ? {} : { northd_internal_version: `${version}-20.27.0-70.6` }), {
     nb: {
       Logical_Switch: [{ name: "ts1", other_config: { "interconn-ts": "ts1" }, ports: ["p1"] }],
@@ -26,69 +26,42 @@ function link({ version = "23.03.1", port, key = 7, peerOptions }: Link = {}): F
       ],
       Port_Binding: [
         { logical_port: "p1", datapath: "ts1", tunnel_key: key, options: { peer: "lrp1" } },
-        { logical_port: "lrp1", datapath: "lr1", tunnel_key: 1, options: { peer: "p1", ...peerOptions } },
+        {
+          logical_port: "lrp1",
+          datapath: "lr1",
+          tunnel_key: 1,
+          options: { peer: "p1" },
+          virtual_parent: mark,
+        },
       ],
     },
     icSb: { Port_Binding: [{ logical_port: "p1", availability_zone: "az1", tunnel_key: 7 }] },
   });
 }
 
-const record = (key: string) => ({ external_ids: { "interconn-refreshed-key": key } });
-const OPTION = { "interconn-refresh": "7" };
-const SETS_OPTION = ["sb ~ Port_Binding lrp1: options:interconn-refresh=7"];
-const RECORDS_KEY = ["nb ~ Logical_Switch_Port p1: external_ids:interconn-refreshed-key=7"];
+const MARK = "interconn-peer-key-7";
+const REFRESHES = [`sb ~ Port_Binding lrp1: virtual_parent=${MARK}`];
 
 const updateBinding = (uuid: string, row: FixtureRow<"sb", "Port_Binding">) => (zone: MemoryZone) =>
   zone.change("sb", { update: "Port_Binding", uuid, row });
 
-/** Sets the option, and removes it as ovn-northd does. */
-function refresh(zone: MemoryZone): void {
-  for (const options of [OPTION, {}]) updateBinding("lrp1", { options: { peer: "p1", ...options } })(zone);
-}
-
-describe("the steps", () => {
+describe("the refresh", () => {
   itPlans(flowRefreshReconciler, [
-    { name: "nothing is written until SB has the requested key", given: link({ key: 1 }) },
-    { name: "nothing is written for a port that requests no key", given: link({ port: { options: {} } }) },
-    { name: "the option is set when SB has the key", given: link(), operations: SETS_OPTION },
+    { name: "waits until SB has the requested key", given: link({ key: 1 }) },
+    { name: "skips a port that requests no key", given: link({ port: { options: {} } }) },
+    { name: "skips a port of another type", given: link({ port: { type: "" } }) },
+    { name: "follows the key's arrival in SB", given: link(), operations: REFRESHES },
+    { name: "is written once", given: link({ mark: MARK }) },
     {
-      name: "the key is recorded once the option is set",
-      given: link({ peerOptions: OPTION }),
-      operations: RECORDS_KEY,
+      name: "is repeated for another key",
+      given: link({ mark: "interconn-peer-key-6" }),
+      operations: REFRESHES,
     },
     {
-      name: "the key is recorded if ovn-northd has removed the option",
-      given: link(),
-      after: refresh,
-      operations: RECORDS_KEY,
+      name: "is prepared again while SB has another key",
+      given: link({ mark: MARK, key: 1 }),
+      operations: ["sb ~ Port_Binding lrp1: virtual_parent=-"],
     },
-    {
-      name: "the option is first left to ovn-northd",
-      given: link({ port: record("7"), peerOptions: OPTION }),
-    },
-    {
-      name: "an option that stays is removed",
-      given: link({ port: record("7"), peerOptions: OPTION }),
-      after: ({ view }) => view.graceTimers.assumeExpired(),
-      operations: ["sb ~ Port_Binding lrp1: options:interconn-refresh=-"],
-    },
-    { name: "a refreshed port needs nothing", given: link({ port: record("7") }) },
-    { name: "another key is refreshed again", given: link({ port: record("6") }), operations: SETS_OPTION },
-    {
-      name: "the record is removed while SB has another key",
-      given: link({ port: record("7"), key: 1 }),
-      operations: ["nb ~ Logical_Switch_Port p1: external_ids:interconn-refreshed-key=-"],
-    },
-    {
-      name: "a key that has left and returned is refreshed again",
-      given: link(),
-      after: (zone) => {
-        refresh(zone);
-        for (const key of [1, 7]) updateBinding("p1", { tunnel_key: key })(zone);
-      },
-      operations: SETS_OPTION,
-    },
-    { name: "a port of another type is skipped", given: link({ port: { type: "" } }) },
   ]);
 });
 
@@ -97,7 +70,7 @@ describe("the releases", () => {
     ...["22.03.8", "23.09.6", "24.03.1", null].map((version) => ({
       name: `${version ?? "an unknown release"} needs a refresh`,
       given: link({ version }),
-      operations: SETS_OPTION,
+      operations: REFRESHES,
     })),
     ...["24.03.2", "24.09.0", "26.03.1"].map((version) => ({
       name: `${version} needs none`,
@@ -117,9 +90,9 @@ describe("the watches", () => {
       enqueues: ["p1"],
     },
     {
-      name: "the router port's options",
+      name: "the router port's mark",
       given: link(),
-      change: updateBinding("lrp1", { options: OPTION }),
+      change: updateBinding("lrp1", { virtual_parent: "other" }),
       enqueues: ["p1"],
     },
     {
@@ -129,9 +102,10 @@ describe("the watches", () => {
       enqueues: [],
     },
     {
-      name: "the record",
+      name: "the requested key",
       given: link(),
-      change: (zone) => zone.change("nb", { update: "Logical_Switch_Port", uuid: "p1", row: record("7") }),
+      change: (zone) =>
+        zone.change("nb", { update: "Logical_Switch_Port", uuid: "p1", row: { options: {} } }),
       enqueues: ["p1"],
     },
     {
