@@ -106,6 +106,8 @@ const portOrRouterOptions = defineColumn<LogicalSwitchPort | LogicalRouterPort |
 export const TUNNEL_KEY_OPTION = portOrRouterOptions.string("requested-tnl-key", "none");
 /** The largest tunnel key of a port (ovn-sb(5) and ovn-ic-sb(5), `Port_Binding.tunnel_key`). */
 export const MAX_PORT_KEY = 32_767;
+/** The largest tunnel key of a switch or router (ovn-sb(5) and ovn-ic-sb(5), `Datapath_Binding.tunnel_key`). */
+export const MAX_DATAPATH_KEY = 16_777_215;
 
 const routerOptions = defineColumn<LogicalRouter, "options">("options");
 /** The chassis to which a gateway router is pinned. */

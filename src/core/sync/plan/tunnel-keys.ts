@@ -13,7 +13,7 @@ import { createHash } from "node:crypto";
 import type { ZoneView } from "#core/model/index";
 import { joinKey, sortByTunnelKey } from "#core/model/index";
 import type { DatapathBinding } from "#core/schema/ic-sb";
-import { MAX_PORT_KEY, TUNNEL_KEY_OPTION } from "#core/schema/keys/index";
+import { MAX_DATAPATH_KEY, MAX_PORT_KEY, TUNNEL_KEY_OPTION } from "#core/schema/keys/index";
 import { getOrCreate } from "#core/util/maps";
 import type { PlannedOperation } from "./operations.ts";
 
@@ -27,7 +27,7 @@ interface KeySearch extends KeyRange {
   readonly start: number;
 }
 
-const DATAPATH_KEY_RANGE: KeySearch = { min: 16711681, max: 16777215, start: 16711682 };
+const DATAPATH_KEY_RANGE: KeySearch = { min: 16711681, max: MAX_DATAPATH_KEY, start: 16711682 };
 const VXLAN_DATAPATH_KEY_RANGE: KeySearch = { min: 1024, max: 4095, start: 1025 };
 /** The port keys that every encapsulation can carry (ovn-architecture(7), "Tunnel Encapsulations"). */
 const VXLAN_PORT_KEY_RANGE: KeyRange = { min: 1, max: 2047 };

@@ -1,6 +1,5 @@
 /** Simulates a controller on in-memory databases: plans and applies changes until none remain. */
 import type { ZoneSources } from "#core/model/index";
-import { ZoneView } from "#core/model/index";
 import type { ControllerView } from "../plan/controller-view.ts";
 import type {
   FullPassOptions,
@@ -50,11 +49,7 @@ export async function simulate(
   options: SimulationOptions = {},
 ): Promise<Simulation> {
   const zone = new SimulatedZone(copyDatabases(sources));
-  const original = new ZoneView(sources);
-  const run = new SimulationRun(
-    zone,
-    async () => (await bindRemotePorts(zone)) || applyRequestedKeys(zone, original),
-  );
+  const run = new SimulationRun(zone, async () => (await bindRemotePorts(zone)) || applyRequestedKeys(zone));
   const { view } = zone;
   // The timers expire last, because the controller's own changes can end a fault.
   const simulation = await converge(run, reconcilers, options);

@@ -1,7 +1,13 @@
 /** Simulates how ovn-northd applies the option `requested-tnl-key` (ovn-nb(5)). */
 import type { Uuid } from "ovsdb-client-ts";
 import type { ZoneView } from "#core/model/index";
-import { SWITCH_TUNNEL_KEY, TRANSIT_SWITCH_KEY, TUNNEL_KEY_OPTION } from "#core/schema/keys/index";
+import {
+  MAX_DATAPATH_KEY,
+  MAX_PORT_KEY,
+  SWITCH_TUNNEL_KEY,
+  TRANSIT_SWITCH_KEY,
+  TUNNEL_KEY_OPTION,
+} from "#core/schema/keys/index";
 import { SequentialKeyAllocator } from "./binding-writer.ts";
 import type { SimulatedZone } from "./simulated-zone.ts";
 
@@ -9,14 +15,15 @@ import type { SimulatedZone } from "./simulated-zone.ts";
 type RequestedKeys = ReadonlyMap<string, number>;
 
 /**
- * Gives the SB rows of transit switches the keys that NB requests. Only the requests that differ from `original`
- * are applied, so that an existing mismatch remains visible. Returns whether any key changed.
+ * Gives the SB rows of transit switches the keys that NB requests. Returns whether any key changed.
+ *
+ * @param original applies only the requests that differ from these rows, so that an existing mismatch remains visible
  */
 export async function applyRequestedKeys(
   { view, databases }: SimulatedZone,
-  original: ZoneView,
+  original?: ZoneView,
 ): Promise<boolean> {
-  const [requested, old] = [listRequestedKeys(view), listRequestedKeys(original)];
+  const [requested, old] = [listRequestedKeys(view), original ? listRequestedKeys(original) : new Map()];
   const transaction = databases.sb.transaction();
   for (const [uuid, key] of assignKeys([...view.sb.Datapath_Binding], requested, old))
     transaction.update("Datapath_Binding", uuid, { tunnel_key: key });
@@ -30,17 +37,17 @@ export async function applyRequestedKeys(
 
 function listRequestedKeys({ nb, sbIndexes }: ZoneView): RequestedKeys {
   const keys = new Map<string, number>();
-  const add = (uuid: string, requested: string | undefined) => {
+  const add = (uuid: string, requested: string | undefined, max: number) => {
     const key = Number(requested);
-    if (Number.isInteger(key) && key > 0) keys.set(uuid, key);
+    if (Number.isInteger(key) && key > 0 && key <= max) keys.set(uuid, key);
   };
   for (const ls of nb.Logical_Switch) {
     if (!TRANSIT_SWITCH_KEY.has(ls)) continue;
     for (const port of nb.Logical_Switch_Port.follow(ls.ports)) {
       const binding = sbIndexes.portByName.get(port.name);
       if (binding === undefined) continue;
-      add(binding._uuid, TUNNEL_KEY_OPTION.get(port));
-      add(binding.datapath, SWITCH_TUNNEL_KEY.get(ls));
+      add(binding._uuid, TUNNEL_KEY_OPTION.get(port), MAX_PORT_KEY);
+      add(binding.datapath, SWITCH_TUNNEL_KEY.get(ls), MAX_DATAPATH_KEY);
     }
   }
   return keys;

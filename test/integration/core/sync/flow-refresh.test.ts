@@ -46,6 +46,7 @@ test("without ovn-northd, a pass leaves the refresh to the next one", async () =
   expect(await expireWaits(/^bindings: .*tunnel key of/, () => runSyncCommand(sandbox))).toMatchObject({
     status: 4,
   });
+  expect(await runSyncCommand(sandbox, "--dry-run")).toMatchObject({ status: 2 });
   await northd?.start();
   expect(await runSyncCommand(sandbox)).toMatchObject({ status: 0 });
   await expectRefreshed(sandbox);
