@@ -22,7 +22,8 @@ export type Degradation =
   | "paths-broken"
   | "paths-lost"
   | "paths-waiting"
-  | "sync-overdue";
+  | "sync-overdue"
+  | "write-conflict";
 
 /** The values of `LossGrade` that have a finding. The others are only counted. */
 export type ReportedGrade = "closed" | "removed" | "narrowed";

@@ -65,6 +65,7 @@ const REASONS: Readonly<Record<Degradation, string | null>> = {
   "paths-lost": null,
   "paths-waiting": "paths waiting for a change",
   "sync-overdue": "sync from cron overdue",
+  "write-conflict": "another client reverts the controller's writes",
 };
 
 const TENANT_NOUNS = {

@@ -5,6 +5,7 @@ import type { Sandbox } from "#sandbox/index";
 import { joinCtlCommands } from "#test/harness/command-line";
 import { backUpOnline, backUpRemote } from "#test/harness/databases/reset";
 import { followTransactionLog } from "#test/harness/databases/transaction-log";
+import { runOvnIc } from "#test/harness/programs/ic-daemon";
 import { writeNewestSchemas } from "#test/harness/schemas/newest";
 import { waitUntil } from "#test/harness/wait";
 import { listLearnedRoutes, selectRows, setGateway, startTwoZones } from "#test/harness/zones/zones";
@@ -58,6 +59,13 @@ test("the routes stay while another client keeps reverting router-id", async () 
   await sandbox.run("ovn-nbctl", ["lr-route-add", "lr1", "172.17.0.0/16", "10.0.1.9"], "az1");
   await expect.poll(() => listLearnedRoutes(sandbox, "az2")).toContain("172.17.0.0/16 169.254.100.1");
   expect(counts.map((count) => count())).toEqual([0, 0]);
+
+  for (const n of [1, 2]) await setGateway(sandbox, `az${n}`, `gw${n}`);
+  const listReasons = async () => {
+    await sandbox.run("ovn-ic-sbctl", ["set", "Port_Binding", "ts1-az1", outdated]);
+    return (await runOvnIc(sandbox, "status", "--json")).stdout;
+  };
+  await expect.poll(listReasons).toMatch(/"reason": ?"write-conflict"/);
 });
 
 test.each(["daemon", "cron"])(

@@ -41,7 +41,12 @@ export const zoneOutOfDate = defineCheck({
     if (hasFailedIcDatabase(deployment)) return;
     const conflict = describeConflict(zone);
     // One observation does not show for how long a change has been pending.
-    const common = { zone: name, severity: "warning", rows: listZoneRows(zone) } as const;
+    const common = {
+      zone: name,
+      severity: "warning",
+      rows: listZoneRows(zone),
+      ...(conflict !== undefined && { degrades: "write-conflict" as const }),
+    } as const;
     if (first === undefined) {
       // The reverted write may have no effect on traffic, or may be in place for a moment. Waiting does not end the conflict.
       if (conflict !== undefined)
