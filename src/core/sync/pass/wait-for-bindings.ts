@@ -33,7 +33,10 @@ export function describeMissingBindings({ view }: Controller): string | null {
   const [ports] = summarizeNames("remote port", listUnboundPorts(view));
   if (ports !== undefined)
     return `ovn-northd has not created a binding for ${ports}; check that ovn-northd is running`;
-  const [local] = summarizeNames("port", listPortsAwaitingKey(view));
+  const [local] = summarizeNames(
+    "port",
+    view.passCache.run(() => listPortsAwaitingKey(view)),
+  );
   return local === undefined
     ? null
     : `ovn-northd has not applied the tunnel key of ${local}; check that ovn-northd is running`;

@@ -121,11 +121,16 @@ function keysForBinding(view: ZoneView, binding: PortBinding): string[] {
  * another port has the key and also requests it, because ovn-northd then keeps ignoring one of the requests.
  */
 export function listPortsAwaitingKey(view: ZoneView): string[] {
-  const isContested = ({ port, binding }: Link) =>
-    view.sbIndexes.portByDatapath.find(binding.datapath).some(({ logical_port: name, tunnel_key: key }) => {
-      const holder = view.nbIndexes.switchPortByName.get(name);
-      return [port, holder].every((row) => TUNNEL_KEY_OPTION.get(row) === String(key));
-    });
+  const isContested = ({ port, binding }: Link) => {
+    const requested = TUNNEL_KEY_OPTION.get(port);
+    return view.sb.Port_Binding.index("tunnel_key")
+      .find(Number(requested))
+      .filter(({ datapath }) => datapath === binding.datapath)
+      .some(
+        ({ logical_port: name }) =>
+          TUNNEL_KEY_OPTION.get(view.nbIndexes.switchPortByName.get(name)) === requested,
+      );
+  };
   return view.icSbIndexes.portByZone.find(view.zone).flatMap(({ logical_port: name }) => {
     const link = findLink(view, view.nbIndexes.switchPortByName.get(name));
     if (link === undefined || link.key === TUNNEL_KEY_OPTION.get(link.port)) return [];
