@@ -60,6 +60,7 @@ export {
 } from "./recovery/ic-sb-grace-period.ts";
 export {
   findFormerSwitchUuid,
+  findRecordedSwitchUuid,
   formatSwitchIdentity,
   listLeftoverPorts,
 } from "./recovery/recreated-switches.ts";

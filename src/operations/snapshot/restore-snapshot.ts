@@ -6,7 +6,7 @@ import { MemoryDatabase, SchemaError } from "ovsdb-client-ts";
 import { parseConstantSchema } from "ovsdb-client-ts/internal";
 import { wrapClientError } from "#core/connection/client-errors";
 import type { IcDatabaseName } from "#core/model/index";
-import { DATABASE_LABELS, IC_DATABASES, SCHEMAS } from "#core/model/index";
+import { DATABASE_LABELS, findRecordedSwitchUuid, IC_DATABASES, SCHEMAS } from "#core/model/index";
 import type { CompleteEdit, DatabaseEdit } from "#core/model/tables/database-edit";
 import { is, requireArguments } from "#core/util/arguments";
 import { formatCountedNoun } from "#core/util/counted-noun";
@@ -126,8 +126,8 @@ export async function restoreSnapshot(
     const buildRequest = async (): Promise<ChangeRequest> => {
       // A router that has lost its transit port may no longer look attached.
       await session.refresh(selectAttached(restore.snapshot));
-      const icNb = await planDatabase(restore.saved.icNb, restore.spec, targets.icNb, session.timeout);
-      const icSb = await planDatabase(restore.saved.icSb, restore.spec, targets.icSb, session.timeout);
+      const icNb = await planDatabase(restore.saved.icNb, restore.spec, targets.icNb, session);
+      const icSb = await planDatabase(restore.saved.icSb, restore.spec, targets.icSb, session);
       tlsListeners = { icNb: icNb.access.tlsListeners, icSb: icSb.access.tlsListeners };
       const live = session.deployment();
       const errors = checkSameDeployment(restore.snapshot, live);
@@ -213,16 +213,27 @@ async function planDatabase(
   saved: SavedDatabase,
   { only, except = [] }: RestoreSpec,
   target: RestoreTarget,
-  timeout: number,
+  session: ChangeSession,
 ) {
   const { database } = saved;
   const { description, replica, server } = target;
-  const keepUuids = await supportsClientUuids(target, timeout).catch((error: unknown) => {
+  const keepUuids = await supportsClientUuids(target, session.timeout).catch((error: unknown) => {
     throw wrapClientError(error, `cannot read ${SCHEMAS[database].name}`);
   });
   const isWanted = (table: string) => only === undefined || only.includes(getSelectingTable(table));
   const access = isWanted("Connection") ? planAccess(saved, replica, server) : NO_ACCESS_CHANGES;
-  const source: RestoreSource = { saved, isWanted, except, accessRows: access.rows, server, keepUuids };
+  const readable = [...session.deployment().loadedZones.values()];
+  const findSwitchUuid = (name: string) =>
+    readable.flatMap(({ view }) => findRecordedSwitchUuid(view, name) ?? [])[0];
+  const source: RestoreSource = {
+    saved,
+    isWanted,
+    except,
+    accessRows: access.rows,
+    server,
+    keepUuids,
+    findSwitchUuid,
+  };
   const fill = (transaction: Transaction<OvsSchema>) => restoreDatabase(transaction, description, source);
   const edit: DatabaseEdit = {
     database,

@@ -18,7 +18,7 @@ import type {
   Transaction,
   Uuid,
 } from "ovsdb-client-ts";
-import { stringifyJson } from "ovsdb-client-ts";
+import { isUuid, stringifyJson } from "ovsdb-client-ts";
 import { makeMap, parseConstantSchema } from "ovsdb-client-ts/internal";
 import { IC_GLOBAL_TABLES, isOwnedByZone, SCHEMAS, ZONE_OWNED_TABLES } from "#core/model/index";
 import { OWNER_COLUMN } from "#core/model/rbac/index";
@@ -40,6 +40,8 @@ export interface RestoreSource {
   readonly server: DatabaseSchema;
   /** Whether inserts can specify their UUID, which requires Open vSwitch 3.1 or later. */
   readonly keepUuids: boolean;
+  /** Returns the UUID that the zones' copies of a transit switch record. With another UUID, they would withdraw their ports. */
+  readonly findSwitchUuid?: (name: string) => Uuid | undefined;
 }
 
 /** The outcome of `restoreDatabase`. */
@@ -101,8 +103,11 @@ class Restorer {
     const skipped = this.#skipUnresolvableRows(missing);
     for (const [{ name }, rows] of missing) {
       const keepsUuid = keepUuids && name !== IC_GLOBAL_TABLES[saved.database];
-      for (const { _uuid } of rows)
-        this.#uuidMap.set(_uuid, this.#txn.insert(name, {}, keepsUuid ? { uuid: _uuid } : {}));
+      for (const row of rows)
+        this.#uuidMap.set(
+          row._uuid,
+          this.#txn.insert(name, {}, keepsUuid ? { uuid: this.#selectUuid(name, row) } : {}),
+        );
     }
     for (const table of this.#tables) {
       const isReverted = isWanted(table.name) && !ACCESS_TABLES.has(table.name);
@@ -112,6 +117,16 @@ class Restorer {
     if (zones.length > 0) this.#setMissingOwners(zones);
     this.#linkAccessRows();
     return { zones, skipped };
+  }
+
+  /** Returns the UUID with which a missing row is recreated. */
+  #selectUuid(table: string, row: AnyRow): Uuid {
+    const { saved, findSwitchUuid } = this.#source;
+    const recorded = table === "Transit_Switch" ? findSwitchUuid?.(String(row["name"])) : undefined;
+    if (recorded === undefined || !isUuid(recorded)) return row._uuid;
+    // The recorded row may have been renamed.
+    const holder = this.#txn.get(table, recorded) ?? saved.rows.table(table).get(recorded);
+    return holder === undefined ? recorded : row._uuid;
   }
 
   /** Matches snapshot rows to existing rows, by UUID or else by `listIdentityColumns`. */

@@ -24,15 +24,20 @@ export function formatSwitchIdentity(view: ZoneView, transitSwitch: string): str
 }
 
 /**
- * Returns the UUID of the deleted transit switch that the zone's copy still represents, or undefined if the copy is
- * current. A record from another IC-NB proves nothing, because a restore or a reset gives every switch a new UUID.
+ * Returns the UUID of the Transit_Switch row that the zone's copy represents. Returns undefined if the copy has no
+ * record from this IC-NB. Another record proves nothing, because a restore or a reset gives every switch a new UUID.
  */
+export function findRecordedSwitchUuid(view: ZoneView, transitSwitch: string): string | undefined {
+  const [database, uuid] =
+    SWITCH_IDENTITY_KEY.get(findSwitchForTransitSwitch(view, transitSwitch))?.split("/") ?? [];
+  return database === view.icNb.IC_NB_Global.first()?._uuid ? uuid : undefined;
+}
+
+/** Returns the recorded UUID of a zone's copy if another row has the switch's name now. */
 export function findFormerSwitchUuid(view: ZoneView, transitSwitch: string): string | undefined {
-  const recorded = SWITCH_IDENTITY_KEY.get(findSwitchForTransitSwitch(view, transitSwitch));
-  const current = formatSwitchIdentity(view, transitSwitch);
-  if (recorded === undefined || current === undefined || recorded === current) return undefined;
-  const [database, uuid] = recorded.split("/");
-  return current.startsWith(`${database}/`) ? uuid : undefined;
+  const recorded = findRecordedSwitchUuid(view, transitSwitch);
+  const current = view.icNbIndexes.transitSwitchByName.get(transitSwitch);
+  return current === undefined || current._uuid === recorded ? undefined : recorded;
 }
 
 /** Lists the ports that the zone had registered on a deleted switch with this name, and has not withdrawn yet. */

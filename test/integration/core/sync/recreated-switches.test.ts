@@ -1,8 +1,11 @@
 // A transit switch that is deleted and created again under the same name, on real servers.
+import { join } from "node:path";
 import { expect, test } from "vitest";
 import { runProgram } from "#client/test/fixtures/index";
+import { syncZone } from "#core/sync/pass/sync-zone";
 import type { Sandbox } from "#sandbox/index";
 import { backUpOnline, whileStopped } from "#test/harness/databases/reset";
+import { createTempDirectory, runOvnIc } from "#test/harness/programs/ic-daemon";
 import { waitUntil } from "#test/harness/wait";
 import {
   listAdvertisedRoutes,
@@ -36,8 +39,11 @@ const WITHDRAWN = { isWithdrawn: true, isRegistered: false, advertised: 0, learn
 test("a zone that has missed the deletion withdraws its port, until the mark is removed", async () => {
   const sandbox = await startTwoSyncedZones();
   await recreateSwitch(sandbox);
-  await syncOnce(sandbox, "az1");
+  const { notes } = await syncZone({ environment: sandbox.env, zone: "az1" });
+  expect(notes).toMatchObject([{ reason: "port-withdrawn" }]);
   expect(await readState(sandbox)).toEqual(WITHDRAWN);
+  const options = await sandbox.run("ovn-nbctl", ["get", "Logical_Switch_Port", "ts1-az1", "options"], "az1");
+  expect(options).not.toContain("requested-tnl-key");
   expect(await syncOnce(sandbox, "az1")).toEqual([]);
 
   await sandbox.run(
@@ -57,6 +63,18 @@ test("a restore of IC-NB withdraws nothing, and the next reuse of the name is st
   await recreateSwitch(sandbox);
   await syncOnce(sandbox, "az1");
   expect(await readState(sandbox)).toEqual(WITHDRAWN);
+});
+
+test("a snapshot from before a restore of IC-NB undoes a deletion that the zone has missed", async () => {
+  const sandbox = await startTwoSyncedZones();
+  const file = join(createTempDirectory(), "a.snap");
+  await runOvnIc(sandbox, "snapshot", "save", file);
+  await (await backUpOnline(sandbox, "nb"))();
+  for (const zone of ["az1", "az2"]) await syncZone({ environment: sandbox.env, zone, mode: "cron" });
+  await sandbox.run("ovn-ic-nbctl", ["ts-del", "ts1"]);
+  expect(await runOvnIc(sandbox, "snapshot", "restore", file, "--yes")).toMatchObject({ status: 0 });
+  await syncOnce(sandbox, "az1");
+  expect(await readState(sandbox)).toEqual(ATTACHED);
 });
 
 test("a daemon keeps its port if one update replaces the switch, but not if a reconnect hides the order", async () => {

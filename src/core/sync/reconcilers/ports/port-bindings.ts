@@ -324,7 +324,11 @@ function planLocalPort(
   if (WITHDRAWN_KEY.has(port)) {
     const text = `port ${port.name} is withdrawn, because it belongs to a deleted transit switch with the name ${transitSwitch}`;
     plan.finding?.(prefixWithZone(view, { reason: "port-withdrawn", text, subject: switchPortRef(port) }));
-    deleteBinding(plan, binding, `port-bindings: ${text}`);
+    const why = `port-bindings: ${text}`;
+    deleteBinding(plan, binding, why);
+    // IC-SB may give the tunnel key to another port, and ovn-northd honors only one request for a key.
+    const mapKeys = { options: { [TUNNEL_KEY_OPTION.name]: null } };
+    updateRow(view, plan, "nb", "Logical_Switch_Port", port, { columns: {}, mapKeys, why });
     return;
   }
   const southbound = view.sbIndexes.portByName.get(port.name);

@@ -13,16 +13,13 @@ import {
   isColumnChanged,
   listLeftoverPorts,
   oldAndNewRows,
+  switchPortRef,
 } from "#core/model/index";
-import {
-  SWITCH_IDENTITY_KEY,
-  TRANSIT_SWITCH_KEY,
-  TUNNEL_KEY_OPTION,
-  WITHDRAWN_KEY,
-} from "#core/schema/keys/index";
+import { SWITCH_IDENTITY_KEY, TRANSIT_SWITCH_KEY, WITHDRAWN_KEY } from "#core/schema/keys/index";
 import type { ControllerView } from "#core/sync/plan/controller-view";
 import type { Plan, Reconciler } from "#core/sync/plan/index";
 import { ALL_KEYS, updateRow } from "#core/sync/plan/index";
+import { suggestCommand } from "#core/util/suggested-commands";
 
 export const switchIdentityReconciler: Reconciler = {
   name: "switch-identities",
@@ -56,15 +53,18 @@ export const switchIdentityReconciler: Reconciler = {
 };
 
 function withdrawPorts(view: ControllerView, plan: Plan, transitSwitch: string, former: string): void {
-  for (const port of listLeftoverPorts(view, transitSwitch))
+  for (const port of listLeftoverPorts(view, transitSwitch)) {
+    const cause = `port ${port.name} belongs to a deleted transit switch with the name ${transitSwitch}`;
+    plan.warn({
+      reason: "port-withdrawn",
+      text: `${cause}: withdrawing the port; to detach or keep its router, run: ${suggestCommand("doctor")}`,
+      subject: switchPortRef(port),
+    });
     updateRow(view, plan, "nb", "Logical_Switch_Port", port, {
       // An enabled port would still carry the packets of static routes, and reach the local routers on the switch.
       columns: { enabled: false },
-      // IC-SB may give the tunnel key to another port, and ovn-northd honors only one request for a key.
-      mapKeys: {
-        external_ids: { [WITHDRAWN_KEY.name]: former },
-        options: { [TUNNEL_KEY_OPTION.name]: null },
-      },
-      why: `switch-identities: port ${port.name} belongs to a deleted transit switch with the name ${transitSwitch}`,
+      mapKeys: { external_ids: { [WITHDRAWN_KEY.name]: former } },
+      why: `switch-identities: ${cause}`,
     });
+  }
 }

@@ -45,7 +45,6 @@ function listUpdates({ view }: MemoryZone) {
 const recordRow = (row: string) => ({ external_ids: { "interconn-ts-identity": identify("ic", row) } });
 const withdraw = (row: string) => ({
   enabled: false,
-  options: { "requested-tnl-key": null },
   external_ids: { "interconn-withdrawn": fixtureUuid("icNb", "Transit_Switch", row) },
 });
 const RESET_IC_SB = { "interconn-sb": fixtureUuid("icSb", "IC_SB_Global", "old") };
