@@ -6,6 +6,7 @@ import { detachRouter } from "#operations/attach/detach-router";
 import type { Manifest } from "#operations/manifest/index";
 import { applyManifest } from "#operations/manifest/index";
 import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
+import { setRouterPort } from "#test/harness/analysis/fixture-mutations";
 import { missDeletion, withdrawPort } from "#test/unit/analysis/doctor/cases/ports";
 import type { PlannedDeployment } from "./planned-deployment.ts";
 import { addRouter, addTransitSwitch, usePlannedDeployments } from "./planned-deployment.ts";
@@ -43,6 +44,20 @@ test.each(COMMANDS)("%s refuses to join a switch that has a leftover port in any
     expect(errors, zone).toEqual([expect.stringContaining("ts1-az1")]);
     expect(plan.errors).toContainEqual(expect.objectContaining({ code: "IC0427", zone: "az1" }));
   }
+});
+
+test("apply refuses to recreate and join a switch whose deletion a zone has missed", async () => {
+  const deployment = (await createDeployment()).reset(missDeletion, addRouter("az2", "red"), (fixture) =>
+    fixture.drop("ic.nb", "Transit_Switch", "ts1"),
+  );
+  const manifest: Manifest = {
+    version: 1,
+    name: "red",
+    transit_switches: { ts1: {} },
+    zones: { az2: { routers: { red: { transit_switches: { ts1: { networks: ["169.254.100.9/24"] } } } } } },
+  };
+  const { plan } = await deployment.run((session, options) => applyManifest(session, [manifest], options));
+  expect(plan.errors).toContainEqual(expect.objectContaining({ code: "IC0427", zone: "az1" }));
 });
 
 test.each<[string, FixtureMutation, string]>([
@@ -120,6 +135,20 @@ test.each(COMMANDS)("%s refuses to keep a withdrawn port that would join two ten
   await expect(join(deployment, "az1", "lr1")).rejects.toMatchObject({
     code: "refused",
     result: { plan: { domainJoins: [{ kind: "private-switches" }] } },
+  });
+});
+
+test.each(COMMANDS)("%s refuses to keep a withdrawn port that would learn every tag", async (_, join) => {
+  const deployment = await createDeployment(
+    withdrawPort,
+    setRouterPort(1, "lr1-ts1", { options: { "ic-route-tag": "red" } }),
+    setRouterPort(2, "lr2-ts1", {
+      options: { "ic-route-tag": "blue", "ic-route-learn-tag-rules": "allow:blue" },
+    }),
+  );
+  await expect(join(deployment, "az1", "lr1")).rejects.toMatchObject({
+    code: "refused",
+    result: { plan: { domainJoins: expect.arrayContaining([expect.objectContaining({ kind: "tags" })]) } },
   });
 });
 

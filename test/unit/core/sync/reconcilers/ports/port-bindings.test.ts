@@ -1,4 +1,4 @@
-import { describe } from "vitest";
+import { describe, expect } from "vitest";
 import { portBindingReconciler } from "#core/sync/reconcilers/ports/port-bindings";
 import type { FixtureRow, FixtureRows } from "#test/harness/memory/memory-zone";
 import { fixtureUuid } from "#test/harness/memory/memory-zone";
@@ -65,6 +65,7 @@ function icBinding(more: FixtureRow<"icSb", "Port_Binding"> = {}): FixtureRows {
 }
 
 const portWithTunnelKey = port({ options: { "router-port": "lrp1", "requested-tnl-key": "1" } });
+const withdrawnPort = port({ enabled: false, external_ids: { "interconn-withdrawn": "former" } });
 const expectedInsert =
   "icSb + Port_Binding logical_port=lsp1, transit_switch=ts1, availability_zone=az1, address=02:00:00:00:00:01 169.254.1.1/24, gateway=gw1, encap=-, type=transit-switch-port, nb_ic_uuid=ts1, external_ids={router-id=lr1}, tunnel_key=1310";
 
@@ -78,6 +79,17 @@ describe("a local port on a transit switch", () => {
     {
       name: "is unchanged if up to date",
       given: mergeRows(twoZones(), portWithTunnelKey, sbBindings, icBinding()),
+    },
+    {
+      name: "is deleted from IC-SB when it is withdrawn",
+      given: mergeRows(twoZones(), withdrawnPort, sbBindings, icBinding()),
+      operations: ["icSb - Port_Binding lsp1"],
+      messages: [expect.stringContaining("port-withdrawn")],
+    },
+    {
+      name: "is not registered while it is withdrawn",
+      given: mergeRows(twoZones(), withdrawnPort, sbBindings),
+      messages: [expect.stringContaining("port-withdrawn")],
     },
     {
       name: "gets its tunnel key from IC-SB",
