@@ -11,6 +11,7 @@ import {
   listAdvertisedRoutes,
   listLearnedRoutes,
   selectRows,
+  setGateway,
   startTwoSyncedZones,
   startTwoZones,
   syncOnce,
@@ -67,12 +68,14 @@ test("a restore of IC-NB withdraws nothing, and the next reuse of the name is st
 
 test("a snapshot from before a restore of IC-NB undoes a deletion that the zone has missed", async () => {
   const sandbox = await startTwoSyncedZones();
+  for (const n of [1, 2]) await setGateway(sandbox, `az${n}`, `gw${n}`);
   const file = join(createTempDirectory(), "a.snap");
   await runOvnIc(sandbox, "snapshot", "save", file);
   await (await backUpOnline(sandbox, "nb"))();
   for (const zone of ["az1", "az2"]) await syncZone({ environment: sandbox.env, zone, mode: "cron" });
   await sandbox.run("ovn-ic-nbctl", ["ts-del", "ts1"]);
-  expect(await runOvnIc(sandbox, "snapshot", "restore", file, "--yes")).toMatchObject({ status: 0 });
+  const { status, stdout, stderr } = await runOvnIc(sandbox, "snapshot", "restore", file, "--yes");
+  expect(status, stdout + stderr).toBe(0);
   await syncOnce(sandbox, "az1");
   expect(await readState(sandbox)).toEqual(ATTACHED);
 });
