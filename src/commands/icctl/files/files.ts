@@ -36,22 +36,34 @@ export function checkOverwrite(file: string, overwrite: boolean): void {
  * Replaces a file atomically, following symbolic links. Special files such as /dev/null and pipes are written
  * in place.
  *
+ * @param prepare called with the path of the new file, before it replaces the old one
  * @throws CommandError
  */
-export function writeFileAtomically(file: string, content: Buffer | string, mode = 0o600): void {
+export function writeFileAtomically(
+  file: string,
+  content: Buffer | string,
+  mode = 0o600,
+  prepare?: (path: string) => void,
+): void {
   try {
     const target = existsSync(file) ? realpathSync(file) : file;
     if (existsSync(target) && !statSync(target).isFile()) writeFileSync(target, content);
-    else replaceFile(target, content, mode);
+    else replaceFile(target, content, mode, prepare);
   } catch (error) {
     throw new CommandError(`${file}: could not be written (${describeErrno(error)})`);
   }
 }
 
-function replaceFile(file: string, content: Buffer | string, mode: number): void {
+function replaceFile(
+  file: string,
+  content: Buffer | string,
+  mode: number,
+  prepare?: (path: string) => void,
+): void {
   const temporary = `${file}.${process.pid}.tmp`;
   try {
     writeFileSync(temporary, content, { mode, flag: "wx", flush: true });
+    prepare?.(temporary);
     renameSync(temporary, file);
   } catch (error) {
     rmSync(temporary, { force: true });

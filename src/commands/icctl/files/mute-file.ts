@@ -1,7 +1,8 @@
 // Reads and writes the list of muted `doctor` findings. The list has its own file, so that the program never
 // has to rewrite the user's config file.
 
-import { mkdirSync, readFileSync } from "node:fs";
+import type { Stats } from "node:fs";
+import { chmodSync, chownSync, mkdirSync, readFileSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { DoctorReport, Mute } from "#analysis/doctor/index";
 import { applyMutes, DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
@@ -11,6 +12,10 @@ import type { Environment } from "#core/util/default-remotes";
 import { describeErrno, getErrno } from "#core/util/system-error";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { writeFileAtomically } from "./files.ts";
+
+const OWNER_ACCESS = 0o600;
+const ALL_ACCESS = 0o777;
+const READ_ACCESS = 0o444;
 
 /** Returns the path of mutes.json, in the directory of the config file. */
 export function getMuteFilePath(config: string | undefined, environment: Environment): string {
@@ -86,12 +91,33 @@ function isMute(value: unknown): value is Mute {
   return typeof code === "string" && isText(row) && isTime && hasIds;
 }
 
-/** @throws CommandError */
-export function writeMuteFile(path: string, mutes: readonly Mute[]): void {
+/**
+ * Writes the list with the owner and the group of the config file, and adds that file's read permissions.
+ * Every command that reads the
+ * config file also reads the list, and fails if it cannot.
+ *
+ * @throws CommandError
+ */
+export function writeMuteFile(config: string | undefined, mutes: readonly Mute[]): void {
+  const path = getMuteFilePath(config, process.env);
   try {
     mkdirSync(dirname(path), { recursive: true });
   } catch (error) {
     throw new CommandError(`${path}: could not be written (${describeErrno(error)})`);
   }
-  writeFileAtomically(path, `${JSON.stringify(mutes, null, 2)}\n`);
+  // Without a config file, every user who can reach the directory reads the list.
+  const like = statSync(config ?? getDefaultConfigPath(process.env), { throwIfNoEntry: false });
+  const kept = (statSync(path, { throwIfNoEntry: false })?.mode ?? OWNER_ACCESS) & ALL_ACCESS;
+  const mode = kept | ((like?.mode ?? READ_ACCESS) & READ_ACCESS);
+  writeFileAtomically(path, `${JSON.stringify(mutes, null, 2)}\n`, mode, (temporary) => {
+    // The umask must not lock a reader out.
+    chmodSync(temporary, mode);
+    if (like !== undefined) copyOwner(temporary, like);
+  });
+}
+
+/** Only root can give a file away. Another user can still choose one of that user's groups. */
+function copyOwner(path: string, { uid, gid }: Stats): void {
+  if (process.geteuid?.() === 0) chownSync(path, uid, gid);
+  else if (process.getgroups?.().includes(gid)) chownSync(path, -1, gid);
 }

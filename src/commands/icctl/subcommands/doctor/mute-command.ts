@@ -69,7 +69,7 @@ async function muteFinding({ check, row }: MuteTarget, options: MuteOptions): Pr
   if (ids.length === 0)
     throw new CommandError(`nothing to mute: no current finding matches ${formatMuteTarget({ check, row })}`);
   const until = options.for === undefined ? null : new Date(Date.now() + options.for).toISOString();
-  writeMuteFile(file, [...others, { code: check.code, row, until, ids }]);
+  writeMuteFile(options.config, [...others, { code: check.code, row, until, ids }]);
   const end = until === null ? "" : ` until ${until}`;
   writeEscaped(1, `${check.code} ${check.name}: ${formatCountedNoun(ids.length, "finding")} muted${end}\n`);
   return EXIT_STATUS.ok;
@@ -83,7 +83,7 @@ function unmuteFinding({ check, row }: MuteTarget, { config }: Pick<DeploymentOp
   const left = mutes.filter((mute) => mute.code !== check.code || mute.row !== row);
   if (left.length === mutes.length)
     throw new CommandError(`no matching mute for ${formatMuteTarget({ check, row })} in ${file}`);
-  writeMuteFile(file, left);
+  writeMuteFile(config, left);
   writeEscaped(1, `Removed the mute for ${formatMuteTarget({ check, row })}.\n`);
   return EXIT_STATUS.ok;
 }
