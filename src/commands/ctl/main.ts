@@ -7,6 +7,7 @@ import { formatInternalError, writeEscaped } from "../shared/index.ts";
 import type { Command, Program } from "./command/index.ts";
 import type { EndpointFinder } from "./command-line/index.ts";
 import { parseGlobalOptions } from "./command-line/index.ts";
+import type { CtlInvocation } from "./modes/dispatch.ts";
 import { dispatchMode } from "./modes/dispatch.ts";
 
 /**
@@ -22,13 +23,14 @@ export async function runProgram(
   words: readonly string[],
   environment: Environment,
   findEndpoint?: EndpointFinder,
+  checkEndpoint?: CtlInvocation["checkEndpoint"],
 ): Promise<number> {
   try {
     const commands = new Map<string, Command>();
     for (const group of program.groups)
       for (const command of group.commands) commands.set(command.name, command);
     const global = parseGlobalOptions(words, program.database, commands.values(), environment, findEndpoint);
-    return await dispatchMode({ program, commands, words, environment }, global);
+    return await dispatchMode({ program, commands, words, environment, checkEndpoint }, global);
   } catch (error) {
     const text = error instanceof ProblemError ? formatError(error) : formatInternalError(error);
     if (text !== "") writeEscaped(2, `${program.name}: ${text}\n`);

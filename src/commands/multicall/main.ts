@@ -47,14 +47,10 @@ async function main(program: string, argv: readonly string[]): Promise<void> {
   // The nbctl and sbctl subcommands do not use Commander, because Commander cannot parse the `--` that
   // separates their commands.
   if (subcommand?.loadProgram !== undefined) {
-    const { runProgram } = await import("../ctl/main.ts");
-    const { EndpointResolver } = await import("#core/connection/resolve-endpoints");
-    const { findControllerEndpoint } = await import("../shared/databases/controller-params.ts");
+    const { runCtlSubcommand } = await import("./ctl-subcommand.ts");
     const ctl = await subcommand.loadProgram();
     installUncaughtExceptionHandler(ctl.name);
-    const findEndpoint = (config?: string) =>
-      new EndpointResolver({ config, findFallback: findControllerEndpoint }).resolveIcDatabase(ctl.database);
-    process.exit(await runProgram(ctl, words.slice(1), process.env, findEndpoint));
+    process.exit(await runCtlSubcommand(ctl, words.slice(1)));
   }
   installUncaughtExceptionHandler(subcommand === undefined ? program : `ovn-icctl ${first}`);
   const { runCommandLine } = await import("../icctl/program.ts");

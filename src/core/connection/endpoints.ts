@@ -15,6 +15,8 @@ export interface DatabaseEndpoint {
   readonly commands?: RemoteCommands;
   /** Where the remotes come from, such as a file or a variable. Undefined if the caller has passed them. */
   readonly source?: string;
+  /** @internal The remotes in the database's variable, if a config file that was found by default overrides them. */
+  readonly overriddenRemotes?: string;
 }
 
 /** Returns the first things to check if a database cannot be read. */

@@ -10,6 +10,7 @@ import { ProblemError } from "../util/problem.ts";
 import { wrapClientError } from "./client-errors.ts";
 import { ConnectionPool } from "./connection-pool.ts";
 import type { DatabaseEndpoint } from "./endpoints.ts";
+import { requireUnambiguousDatabases } from "./overridden-variables.ts";
 import { requireValidRemotes } from "./remotes.ts";
 import type { DatabaseOptions } from "./resolve-endpoints.ts";
 import { DATABASE_OPTIONS, EndpointResolver } from "./resolve-endpoints.ts";
@@ -179,8 +180,9 @@ export class InterconnectClient {
   ): Promise<void> {
     if (name === "")
       throw new ProblemError("the name of a transit switch must not be empty", { code: "invalid-argument" });
-    await this.#use("icNb", "change", async (client) => {
+    await this.#use("icNb", "change", async (client, endpoint) => {
       const limits = { timeout: this.#timeout };
+      await requireUnambiguousDatabases({ icNb: endpoint }, limits);
       const where = [["name", "==", name]] as const;
       const replica = client.replica({ Transit_Switch: { columns: ["name"], where } });
       try {

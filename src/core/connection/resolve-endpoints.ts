@@ -21,7 +21,8 @@ import { requireValidCiphers, requireValidRemotes, shareRemote } from "./remotes
 /**
  * Where to find the databases. These options override the config file, and the config file overrides the
  * environment variables `OVN_IC_NB_DB`, `OVN_IC_SB_DB`, `OVN_NB_DB` and `OVN_SB_DB`. The last resort is the local
- * sockets. A relative socket path in a variable is resolved against `$OVS_RUNDIR`. See ovn-ic-config(5).
+ * sockets. Writes are refused if a config file that was found by default and a variable name different IC databases.
+ * A relative socket path in a variable is resolved against `$OVS_RUNDIR`. See ovn-ic-config(5).
  *
  * The properties that select a database may be omitted, but must not be `undefined`. Otherwise, an unset variable
  * would select the host's own deployment.
@@ -303,9 +304,14 @@ export class EndpointResolver {
     const remotes = this.#options.remotes?.[database];
     const configured = this.#config[database];
     if (configured === null) return this.#complete(this.#getDefaultEndpoint(database));
-    return this.#complete(
-      remotes === undefined ? { ...configured, source: this.#configPath } : { remotes, tls: configured.tls },
-    );
+    if (remotes !== undefined) return this.#complete({ remotes, tls: configured.tls });
+    const isDefaultFile = this.#options.config === undefined && !this.#environment.OVN_IC_CONFIG;
+    const overriddenRemotes = isDefaultFile && readRemoteVariable(database, this.#environment);
+    return this.#complete({
+      ...configured,
+      source: this.#configPath,
+      ...(overriddenRemotes && { overriddenRemotes }),
+    });
   }
 
   #complete(endpoint: DatabaseEndpoint): DatabaseEndpoint {

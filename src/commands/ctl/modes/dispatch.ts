@@ -23,6 +23,8 @@ export interface CtlInvocation {
   /** Arguments, excluding the program name. */
   readonly words: readonly string[];
   readonly environment: Environment;
+  /** Called before the first connection. It can refuse the command line by throwing a `ProblemError`. */
+  readonly checkEndpoint?: ((settings: CtlSettings, writes: boolean) => Promise<void>) | undefined;
 }
 
 /**
@@ -55,7 +57,7 @@ export async function dispatchMode(invocation: CtlInvocation, global: ParsedGlob
 
 /** Runs `work`, and handles signals and timeouts in the same way as OVN's utilities. */
 async function runInForeground(
-  { program, words }: CtlInvocation,
+  { program, words, checkEndpoint }: CtlInvocation,
   settings: CtlSettings,
   log: Logger,
   mayWrite: boolean,
@@ -65,6 +67,7 @@ async function runInForeground(
   log.write(mayWrite ? "INFO" : "DBG", program.logModule, `Called as ${[program.name, ...words].join(" ")}`);
   const alarm = setAlarm(settings.timeout, signals);
   try {
+    await checkEndpoint?.(settings, mayWrite && !settings.dryRun);
     return await work((text) => signals.runBlocking(() => writeEscaped(1, text)));
   } finally {
     clearTimeout(alarm);

@@ -1,7 +1,7 @@
 import { OvsdbError } from "ovsdb-client-ts";
 import type { CtlTargets } from "#commands/shared/colors";
 import { getConnections } from "#commands/shared/databases/connections";
-import { resolveDeploymentEndpoints } from "#commands/shared/databases/endpoints";
+import { selectDeployment } from "#commands/shared/databases/endpoints";
 import { CommandError } from "#commands/shared/index";
 import { TerminalError } from "#commands/shared/output";
 import { showProgress } from "#commands/shared/progress";
@@ -21,6 +21,8 @@ export interface SessionPart {
   readonly domains?: DomainSelector;
   /** Whether the command can work without the IC databases. */
   readonly isIcOptional?: boolean;
+  /** Whether the command only reads. */
+  readonly isReadOnly?: boolean;
 }
 
 /**
@@ -33,10 +35,10 @@ export interface SessionPart {
 export async function withChangeSession<T>(
   options: WriteOptions,
   work: (session: ChangeSession, ctlTargets: CtlTargets) => Promise<T>,
-  part: SessionPart = {},
+  { isReadOnly = false, ...part }: SessionPart = {},
 ): Promise<T> {
   setUpV8();
-  const endpoints = resolveDeploymentEndpoints(options, process.env);
+  const endpoints = await selectDeployment(options, options.dryRun === true || isReadOnly ? "read" : "write");
   showProgress("Reading the databases");
   const session = await ChangeSession.open(endpoints, {
     ...getConnections(),

@@ -5,7 +5,7 @@ import { inheritTunnelResults, listObservedFaults } from "#analysis/trace/index"
 import type { CtlTargets } from "#commands/shared/colors";
 import { getReadLimits } from "#commands/shared/databases/connections";
 import type { EndpointOptions } from "#commands/shared/databases/endpoints";
-import { resolveDeploymentEndpoints } from "#commands/shared/databases/endpoints";
+import { selectDeployment } from "#commands/shared/databases/endpoints";
 import { collectValues } from "#commands/shared/names";
 import { showProgress } from "#commands/shared/progress";
 import { parseSeconds } from "#commands/shared/seconds";
@@ -67,7 +67,7 @@ export async function openSource(
   showProgress("Reading the databases");
   const { from, liveness, diagnosesSplit, verbose = false } = options;
   if (from !== undefined) return { dumps: await readDumpFiles(from, verbose, loader), loader };
-  const endpoints = resolveDeploymentEndpoints(options, process.env);
+  const endpoints = await selectDeployment(options, "read", getReadLimits(options));
   return { endpoints, ...getReadLimits(options), liveness, diagnosesSplit };
 }
 

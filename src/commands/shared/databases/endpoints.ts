@@ -1,6 +1,7 @@
 // Converts the connection options of a subcommand to the library's options.
 
 import type { Command } from "commander";
+import type { ConnectionLimits } from "#core/connection/connection-pool";
 import type { DatabaseEndpoint, DeploymentEndpoints, ZoneEndpoints } from "#core/connection/endpoints";
 import { requireValidRemotes } from "#core/connection/remotes";
 import type { DatabaseOptions } from "#core/connection/resolve-endpoints";
@@ -9,7 +10,9 @@ import { omitUndefined } from "#core/util/arguments";
 import type { Environment } from "#core/util/default-remotes";
 import { createEndpointOptions, extractTlsOptions, parseRemotesOption } from "../connection-options.ts";
 import { CommandError } from "../index.ts";
-import { manageConnections } from "./connections.ts";
+import type { DatabaseAccess } from "./ambiguous-databases.ts";
+import { checkAmbiguousDatabases } from "./ambiguous-databases.ts";
+import { getConnections, manageConnections } from "./connections.ts";
 import { findControllerEndpoint } from "./controller-params.ts";
 
 export interface EndpointOptions {
@@ -60,6 +63,26 @@ export function resolveDeploymentEndpoints(
     ...endpoints,
     locateLabel: (label) => (isFromOption(label) ? "the --az option" : endpoints.locateLabel?.(label)),
   };
+}
+
+/** The commands that have checked their databases, identified by their connections. A command can read twice. */
+const checkedCommands = new WeakSet<ConnectionLimits>();
+
+/**
+ * Like `resolveDeploymentEndpoints`, for a command that is about to connect. See `checkAmbiguousDatabases`.
+ *
+ * @throws ProblemError
+ */
+export async function selectDeployment(
+  options: EndpointOptions,
+  access: DatabaseAccess,
+  limits: ConnectionLimits = getConnections(),
+): Promise<DeploymentEndpoints> {
+  const endpoints = resolveDeploymentEndpoints(options, process.env);
+  if (access === "write" || !checkedCommands.has(limits))
+    await checkAmbiguousDatabases(endpoints, access, limits);
+  checkedCommands.add(limits);
+  return endpoints;
 }
 
 /** @throws ProblemError */

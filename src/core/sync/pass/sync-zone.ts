@@ -263,6 +263,7 @@ class SyncPass {
       signal: this.#signal,
       // A periodic job must keep running, and selects the cluster that the zone has used before.
       onSplit: mode === "cron" ? ({ message }) => this.#warn(message) : undefined,
+      onOverriddenVariable: config.readOnly === true ? this.#warn : undefined,
     });
     const rejection = checked.then(() => null, String);
     const session = { attemptDelay: 0, checkServer: () => rejection };

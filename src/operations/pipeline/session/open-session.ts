@@ -1,6 +1,7 @@
 import type { TlsOptions } from "ovsdb-client-ts";
 import { TLS_OPTIONS } from "ovsdb-client-ts/internal";
 import type { DatabaseEndpoint, DeploymentEndpoints } from "#core/connection/endpoints";
+import { requireUnambiguousDatabases } from "#core/connection/overridden-variables";
 import { requireValidRemotes } from "#core/connection/remotes";
 import type { DatabaseOptions } from "#core/connection/resolve-endpoints";
 import { DATABASE_OPTIONS, EndpointResolver } from "#core/connection/resolve-endpoints";
@@ -56,7 +57,7 @@ const SESSION_OPTIONS = is.object<SessionOptions>({
  * Connects to a deployment and loads its databases. The caller must close the session. The session reconnects
  * after an outage, also to a zone that was unreachable when the session was opened.
  *
- * @throws ProblemError if an option is missing or invalid, or if an IC database cannot be read
+ * @throws ProblemError if an option is missing or invalid, or if an IC database is ambiguous or cannot be read
  * @example
  * await using configured = await openSession();
  * await using explicit = await openSession({ icNb, icSb, zones: { az1: { nb, sb } } });
@@ -68,6 +69,7 @@ export async function openSession(options: SessionOptions = {}): Promise<ChangeS
   const isExplicit = (options.icNb ?? options.icSb ?? options.zones) !== undefined;
   const endpoints = isExplicit ? toEndpoints(options) : new EndpointResolver(options).resolveDeployment();
   for (const { remotes, tls } of [endpoints.icNb, endpoints.icSb]) requireValidRemotes([remotes], tls);
+  await requireUnambiguousDatabases(endpoints, { timeout, maxMessageSize });
   return ChangeSession.open(endpoints, { timeout, maxMessageSize });
 }
 

@@ -1,6 +1,6 @@
 import type { DeploymentOptions } from "#commands/icctl/databases/read-deployment";
 import { extractTlsOptions } from "#commands/shared/connection-options";
-import { resolveDeploymentEndpoints } from "#commands/shared/databases/endpoints";
+import { selectDeployment } from "#commands/shared/databases/endpoints";
 import { formatHintLines } from "#commands/shared/hints";
 import { writeEscaped } from "#commands/shared/index";
 import { serveExporter } from "#commands/shared/metrics/exporter";
@@ -29,7 +29,7 @@ const LARGE_PACKET_LOSS = {
 /** Runs `gateway ping --watch` until a signal arrives, and returns the exit status. */
 export async function runPingWatch(options: DeploymentOptions & MetricsOptions): Promise<number> {
   const { metricsListen, metricsHost, maxMessageSize } = options;
-  const { icSb } = resolveDeploymentEndpoints(options, process.env);
+  const { icSb } = await selectDeployment(options, "read");
   const watcher = new TunnelWatcher(await readLocalGateway(toTimeoutMs(options.timeout)));
   const server =
     metricsListen === undefined

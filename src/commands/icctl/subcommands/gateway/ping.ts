@@ -3,7 +3,7 @@ import type { DeploymentOptions } from "#commands/icctl/databases/read-deploymen
 import { addDeploymentOptions } from "#commands/icctl/databases/read-deployment";
 import { selectPalette } from "#commands/shared/colors";
 import { extractTlsOptions } from "#commands/shared/connection-options";
-import { resolveDeploymentEndpoints } from "#commands/shared/databases/endpoints";
+import { selectDeployment } from "#commands/shared/databases/endpoints";
 import { CommandError, writeEscaped } from "#commands/shared/index";
 import type { MetricsOptions } from "#commands/shared/metrics/options";
 import { addMetricsOptions } from "#commands/shared/metrics/options";
@@ -67,7 +67,7 @@ async function runPing(options: PingOptions): Promise<number> {
   showProgress("Testing the tunnels");
   let report: PingReport;
   try {
-    report = await pingRemoteGateways(resolveDeploymentEndpoints(options, process.env).icSb, {
+    report = await pingRemoteGateways((await selectDeployment(options, "read")).icSb, {
       zones: options.zone,
       testsMtu: options.mtu,
       sbTls: extractTlsOptions(options),

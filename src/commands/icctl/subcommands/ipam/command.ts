@@ -74,7 +74,10 @@ async function runList(ts: string, options: IpamOptions): Promise<number> {
     const name = resolveTransitName(session.deployment(), ts);
     return { name, ...listAllocations(session, name) };
   };
-  const { name, networks, allocations } = await withChangeSession(options, list, { icTables: IPAM_TABLES });
+  const { name, networks, allocations } = await withChangeSession(options, list, {
+    icTables: IPAM_TABLES,
+    isReadOnly: true,
+  });
   if (options.json === true) printJson("ipam list", { transitSwitch: name, networks, allocations });
   else {
     const rows = allocations.map(({ address, owner, reserved, managedBy }) => [

@@ -5,7 +5,7 @@ import { addDeploymentOptions } from "#commands/icctl/databases/read-deployment"
 import { followMuteFile } from "#commands/icctl/files/mute-file";
 import { DEFAULT_INTERVAL_SECONDS, HealthMonitor } from "#commands/icctl/health/health-monitor";
 import { getConnections } from "#commands/shared/databases/connections";
-import { resolveDeploymentEndpoints } from "#commands/shared/databases/endpoints";
+import { selectDeployment } from "#commands/shared/databases/endpoints";
 import { CommandError, writeEscaped } from "#commands/shared/index";
 import { serveExporter } from "#commands/shared/metrics/exporter";
 import type { MetricsOptions } from "#commands/shared/metrics/options";
@@ -43,7 +43,7 @@ export function monitorCommand(): Command {
 async function runMonitor(options: MonitorOptions): Promise<number> {
   if (options.interval === 0) throw new CommandError("invalid --interval: expected more than 0 seconds");
   setUpV8();
-  const endpoints = resolveDeploymentEndpoints(options, process.env);
+  const endpoints = await selectDeployment(options, "read");
   const monitor = new HealthMonitor(endpoints, {
     ...getConnections(),
     interval: toTimeoutMs(options.interval),

@@ -5,7 +5,7 @@ import type { QueryOptions, WriteOptions } from "#commands/icctl/change/options"
 import { addConfirmOptions, addQueryOptions } from "#commands/icctl/change/options";
 import { readInputFile, writeFileAtomically } from "#commands/icctl/files/files";
 import { getConnections } from "#commands/shared/databases/connections";
-import { resolveDeploymentEndpoints } from "#commands/shared/databases/endpoints";
+import { selectDeployment } from "#commands/shared/databases/endpoints";
 import { writeEscaped } from "#commands/shared/index";
 import { EXIT_STATUS, print, printJson, runSubcommand } from "#commands/shared/output";
 import type { RbacConnection } from "#operations/rbac/database";
@@ -61,8 +61,8 @@ function parseTarget(target: string): string {
   );
 }
 
-function resolveConnection(options: QueryOptions): RbacConnection {
-  const endpoints = resolveDeploymentEndpoints(options, process.env);
+async function resolveConnection(options: QueryOptions, isReadOnly = false): Promise<RbacConnection> {
+  const endpoints = await selectDeployment(options, isReadOnly ? "read" : "write");
   return { endpoints, ...getConnections() };
 }
 
@@ -73,17 +73,19 @@ function runEnable(options: EnableOptions): Promise<number> {
     read: (path) => (existsSync(path) ? readInputFile(path).toString() : null),
     write: (path, text) => writeFileAtomically(path, text, SCHEMA_FILE_MODE),
   };
-  return reportRbacChange("rbac enable", options, (run) =>
-    enableRbac(resolveConnection(options), { icNbListen, icSbListen, schemas }, run),
+  return reportRbacChange("rbac enable", options, async (run) =>
+    enableRbac(await resolveConnection(options, options.dryRun), { icNbListen, icSbListen, schemas }, run),
   );
 }
 
 function runDisable(options: WriteOptions): Promise<number> {
-  return reportRbacChange("rbac disable", options, (run) => disableRbac(resolveConnection(options), run));
+  return reportRbacChange("rbac disable", options, async (run) =>
+    disableRbac(await resolveConnection(options, options.dryRun), run),
+  );
 }
 
 async function runStatus(options: QueryOptions): Promise<number> {
-  const status = await readRbacStatus(resolveConnection(options));
+  const status = await readRbacStatus(await resolveConnection(options, true));
   if (options.json === true) printJson("rbac status", status);
   else print(formatRbacStatus(status));
   return status.findings.length === 0 ? EXIT_STATUS.ok : EXIT_STATUS.findings;

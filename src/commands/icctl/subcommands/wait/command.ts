@@ -5,7 +5,7 @@ import { addZoneEndpointOptions } from "#commands/icctl/databases/zone-endpoint-
 import { formatCause } from "#commands/icctl/format/route-explanation";
 import { getConnections } from "#commands/shared/databases/connections";
 import type { EndpointOptions } from "#commands/shared/databases/endpoints";
-import { resolveDeploymentEndpoints } from "#commands/shared/databases/endpoints";
+import { selectDeployment } from "#commands/shared/databases/endpoints";
 import { CommandError, writeEscaped } from "#commands/shared/index";
 import { collectNames, collectValues, zoneOption } from "#commands/shared/names";
 import { EXIT_STATUS, print, printJson, runSubcommand } from "#commands/shared/output";
@@ -61,7 +61,7 @@ export function waitCommand(): Command {
 async function runWait(options: WaitCommandOptions): Promise<number> {
   const { zone: zones = [], except = [], route: routes = [], port: ports = [], gone = [] } = options;
   if (except.length > 0 && options.all !== true) throw new CommandError("--except requires --all");
-  const endpoints = resolveDeploymentEndpoints(options, process.env);
+  const endpoints = await selectDeployment(options, "read");
   const { pool } = getConnections();
   const signals = new TerminationSignals();
   const began = performance.now();

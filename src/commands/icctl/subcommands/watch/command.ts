@@ -6,7 +6,7 @@ import { addZoneEndpointOptions } from "#commands/icctl/databases/zone-endpoint-
 import { selectPalette } from "#commands/shared/colors";
 import { getConnections } from "#commands/shared/databases/connections";
 import type { EndpointOptions } from "#commands/shared/databases/endpoints";
-import { resolveDeploymentEndpoints } from "#commands/shared/databases/endpoints";
+import { selectDeployment } from "#commands/shared/databases/endpoints";
 import { writeEscaped } from "#commands/shared/index";
 import { EXIT_STATUS, runSubcommand } from "#commands/shared/output";
 import { hideProgress } from "#commands/shared/progress";
@@ -41,7 +41,7 @@ async function runWatch(options: WatchOptions): Promise<number> {
   const signal = AbortSignal.any([signals.abortSignal, stop.signal]);
   const { pool, timeout } = getConnections();
   try {
-    const endpoints = resolveDeploymentEndpoints(options, process.env);
+    const endpoints = await selectDeployment(options, "read");
     const printer = new EventPrinter(options, await selectPalette(process.stdout, process.env));
     const clients = pool.openAll(endpoints, { retry: true });
     const settings = { pool, timeout, tables: CHANGE_TABLES, listsRows: true };

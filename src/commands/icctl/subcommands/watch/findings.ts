@@ -6,7 +6,7 @@ import { followMuteFile } from "#commands/icctl/files/mute-file";
 import { DEFAULT_INTERVAL_SECONDS, HealthMonitor } from "#commands/icctl/health/health-monitor";
 import { getConnections } from "#commands/shared/databases/connections";
 import type { EndpointOptions } from "#commands/shared/databases/endpoints";
-import { resolveDeploymentEndpoints } from "#commands/shared/databases/endpoints";
+import { selectDeployment } from "#commands/shared/databases/endpoints";
 import { writeEscaped } from "#commands/shared/index";
 import { toTimeoutMs } from "#commands/shared/seconds";
 import { groupByKeys } from "#core/util/group-by";
@@ -19,7 +19,7 @@ export async function followFindings(
   onEvents: (events: readonly ChangeEvent[]) => void,
 ): Promise<void> {
   const { pool, timeout } = getConnections();
-  const monitor = new HealthMonitor(resolveDeploymentEndpoints(options, process.env), {
+  const monitor = new HealthMonitor(await selectDeployment(options, "read"), {
     // With shared connections, row changes would wait behind the replies to the analysis.
     pool: pool.createSibling(),
     timeout,
