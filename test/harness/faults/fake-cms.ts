@@ -5,6 +5,7 @@
 import type { OvsSchema, Replica, TableRequests, Transaction } from "ovsdb-client-ts";
 import { OvsdbClient } from "ovsdb-client-ts";
 import { icNb } from "#core/schema/ic-nb";
+import { WITHDRAWN_KEY } from "#core/schema/keys/index";
 import type { LogicalRouter } from "#core/schema/nb";
 import { nb } from "#core/schema/nb";
 import { sb } from "#core/schema/sb";
@@ -172,7 +173,8 @@ function reconcileSwitchPorts(
     const k = Number(row.other_config.get("interconn-ts")?.slice(2));
     const name = `ts${k}-lr${zone.n}`;
     const port = replica.deref("Logical_Switch", row, "ports").find((candidate) => candidate.name === name);
-    const wanted = zone.attachedSwitches.has(k);
+    // A zone that missed the deletion of the switch withdraws the port, which the next transaction then replaces.
+    const wanted = zone.attachedSwitches.has(k) && !WITHDRAWN_KEY.has(port);
     if (wanted === (port !== undefined)) continue;
     if (port !== undefined) {
       transaction.mutate("Logical_Switch", row._uuid, "ports", "delete", [port._uuid]);

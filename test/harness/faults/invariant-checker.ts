@@ -174,6 +174,9 @@ function isAllowedZoneWrite(
     case "Logical_Switch_Port":
       return (
         row.type === "remote" ||
+        // The CMS recreates every switch except ts1, so a zone that is behind may withdraw their ports.
+        (!String(row.name).startsWith("ts1-") &&
+          /"row":\{"enabled":false\}|"interconn-withdrawn"/.test(words)) ||
         (op === "mutate" && !/"(insert|delete)",\["map",\[\["(?!requested-tnl-key)/.test(words))
       );
     case "Logical_Router": {
