@@ -8,6 +8,7 @@ import {
   describeDuplicateTransitMarker,
   findContendedTransitSwitch,
   findSwitchForTransitSwitch,
+  formatSwitchIdentity,
   isColumnChanged,
   isOptionChanged,
   oldAndNewRows,
@@ -17,6 +18,7 @@ import {
 import type { TransitSwitch } from "#core/schema/ic-nb";
 import type { DatapathBinding } from "#core/schema/ic-sb";
 import {
+  SWITCH_IDENTITY_KEY,
   SWITCH_TUNNEL_KEY,
   TRANSIT_ROUTER_OPTION,
   TRANSIT_SWITCH_KEY,
@@ -41,7 +43,8 @@ export const transitSwitchReconciler: Reconciler = {
   dependsOnLeader: true,
   watches: {
     icNb: {
-      IC_NB_Global: (change) => (isOptionChanged(change, VXLAN_MODE_OPTION) ? ALL_KEYS : []),
+      IC_NB_Global: (change) =>
+        isColumnChanged(change, "_uuid") || isOptionChanged(change, VXLAN_MODE_OPTION) ? ALL_KEYS : [],
       Transit_Switch: (change, view) => [
         ...oldAndNewRows(change).map((row) => row.name),
         ...(change.old?.name === change.new?.name
@@ -207,7 +210,11 @@ function planSwitch(
     desired.push({
       keys: [""],
       columns: {},
-      initial: () => ({ name }),
+      initial: () => {
+        // `switch-identities.ts` maintains the record. Inserting it here saves a transaction.
+        const identity = formatSwitchIdentity(view, name);
+        return { name, ...(identity && { external_ids: { [SWITCH_IDENTITY_KEY.name]: identity } }) };
+      },
       mapKeys: { other_config: keys },
       why: `transit-switches: IC-NB Transit_Switch ${name}`,
     });
