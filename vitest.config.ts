@@ -46,8 +46,8 @@ chmodSync(directory, 0o1777);
 process.env.TMPDIR = directory;
 // The host's ovn-ic-db-params.conf can lead to a real deployment.
 process.env.OVN_SYSCONFDIR = directory;
-// fish and the compile cache of bin/launch.js would write to the user's home directory.
-process.env.XDG_CACHE_HOME = process.env.XDG_DATA_HOME = directory;
+// fish, the monitor and the compile cache of bin/launch.js would write to the user's home directory.
+process.env.XDG_CACHE_HOME = process.env.XDG_DATA_HOME = process.env.XDG_STATE_HOME = directory;
 process.once("exit", () => rmSync(directory, { recursive: true, force: true }));
 
 // A fixed seed makes runs repeatable. Use `OVSDB_TEST_SEED=$RANDOM` to try other inputs.

@@ -53,7 +53,10 @@ function measureStatus(): number {
 
 const statusSeconds = measureStatus();
 const startedAt = performance.now();
-const monitor = spawn(process.execPath, [program, "monitor", "--metrics-listen=0"]);
+const monitor = spawn(process.execPath, [program, "monitor", "--metrics-listen=0"], {
+  // Keeps the monitor's token out of the home directory.
+  env: { ...process.env, XDG_STATE_HOME: join(import.meta.dirname, "../.cache") },
+});
 process.once("exit", () => monitor.kill());
 const url = /http:\S+/.exec(String(await once(monitor.stderr, "data")))?.[0] ?? "";
 const client = await OvsdbClient.connect({ remotes, schema: nb });

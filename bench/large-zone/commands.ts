@@ -96,7 +96,8 @@ export async function withMonitor<T>(
   measure: (pid: number) => T | Promise<T>,
 ): Promise<T> {
   const child = spawn(process.execPath, [join(checkout, "bin/ovn-icctl"), "monitor", "--metrics-listen=0"], {
-    env: { ...process.env, ...environment },
+    // Keeps the monitor's token out of the home directory.
+    env: { ...process.env, XDG_STATE_HOME: join(checkout, ".cache"), ...environment },
     stdio: ["ignore", "ignore", "pipe"],
   });
   const closed = once(child, "close");

@@ -171,7 +171,7 @@ if $keep; then
   eval "\$(ovn-icctl sandbox --env $OVN_IC_SANDBOX)"
   ovn-icctl status; ovn-icctl trace vm1 vm2; in_az1 ovn-nbctl show
   in_az2 ovn-nbctl lrp-set-enabled lr2-ts1 enabled; for zone in az2 az1 az2; do ovn-icctl sync --zone \$zone; done
-  ovn-icctl monitor   # serves a live web UI at http://127.0.0.1:9477/ until Ctrl-C
+  ovn-icctl monitor   # prints a link to a live web UI, and serves it until Ctrl-C
   ovn-icctl sandbox --stop $OVN_IC_SANDBOX
 END
 else

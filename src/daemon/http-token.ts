@@ -12,17 +12,23 @@ import { DaemonError } from "./startup.ts";
 /** Minimum length of an authentication token. Shorter tokens are vulnerable to brute-force attacks. */
 const MIN_TOKEN_LENGTH = 16;
 
+/** Returns the token in the text of a token file, or null if it is invalid. */
+export function parseToken(text: string): string | null {
+  const token = text.trim();
+  return /^[\x21-\x7e]+$/.test(token) && token.length >= MIN_TOKEN_LENGTH ? token : null;
+}
+
 /** @throws DaemonError if the file is unreadable or does not contain a valid token. */
 export function readTokenFile(file: string): string {
-  let token: string;
+  let token: string | null;
   try {
-    token = readFileSync(file, "utf8").trim();
+    token = parseToken(readFileSync(file, "utf8"));
   } catch (error) {
     throw new DaemonError(
       `cannot read token file: ${error instanceof Error ? error.message : String(error)}`,
     );
   }
-  if (!/^[\x21-\x7e]+$/.test(token) || token.length < MIN_TOKEN_LENGTH)
+  if (token === null)
     throw new DaemonError(
       `${file}: invalid token: expected at least ${MIN_TOKEN_LENGTH} characters without spaces`,
       { hints: [`openssl rand -hex 32 > ${file}`] },
@@ -33,9 +39,8 @@ export function readTokenFile(file: string): string {
 export class HttpTokenAuth {
   readonly #digest: Buffer;
 
-  /** @throws DaemonError if the file is unreadable or does not contain a valid token. */
-  constructor(file: string) {
-    this.#digest = sha256(readTokenFile(file));
+  constructor(token: string) {
+    this.#digest = sha256(token);
   }
 
   /** Returns a 401 response, or null if the request is authenticated. */

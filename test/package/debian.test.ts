@@ -451,6 +451,12 @@ describe.each(["bookworm", "sid"] as const)("on Debian %s", (suite) => {
     for (const unit of daemons) await machine.run("systemctl", "start", unit);
     await waitForLearnedRoute(machine, `${network}.2.0/24`);
     await waitForMetric(9477, /^ovn_ic_database_state\{az="az1",.*state="working"\} 1$/m);
+    // Root finds the token that the service has generated.
+    const status = ["ovn-icctl", "status", "--from=http://127.0.0.1:9477", "--fail-on=never"] as const;
+    await expect.poll(() => machine.run(...status), { interval: 500 }).toContain("az1");
+    expect(await machine.run("stat", "--format=%U %a", "/var/lib/ovn-ic-monitor/token")).toBe(
+      `${user} 600\n`,
+    );
     await waitForMetric(9478, /^ovn_ic_tunnel_probes_sent_total\{.*\} [1-9]/m);
     for (const unit of daemons) {
       const pid = await readProperty(unit, "MainPID");

@@ -1,6 +1,7 @@
 /** Runs `ovn-icctl monitor`, and reads its metrics. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
+import { readFileSync } from "node:fs";
 import { onTestFinished } from "vitest";
 import { OVN_ICCTL_COMMAND } from "../programs/ic-daemon.ts";
 import { waitUntil, withDeadline } from "../wait.ts";
@@ -12,10 +13,14 @@ export interface RunningMonitor {
   readonly address: string;
   /** Returns the standard error output so far. */
   readLog(): string;
+  /** Returns the token in the file that the monitor has logged. */
+  readToken(): string;
+  /** Requests a path of the web UI or the API, such as `/api/v1/status`, with the token. */
+  request(path: string): Promise<Response>;
   /** Returns the nonzero samples of a metric. A key consists of the nonempty label values, such as `az1 healthy`. */
   read(metric: string): Promise<Record<string, number>>;
-  /** Sends SIGTERM, and returns the exit status. */
-  stop(): Promise<number | null>;
+  /** Sends a signal, by default SIGTERM, and returns the exit status. */
+  stop(signal?: NodeJS.Signals): Promise<number | null>;
 }
 
 /**
@@ -30,7 +35,7 @@ export async function startMonitor(env: NodeJS.ProcessEnv, ...args: string[]): P
     stdio: ["ignore", "ignore", "pipe"],
   });
   const closed = once(child, "close");
-  const stop = async (signal: NodeJS.Signals) => {
+  const stop = async (signal: NodeJS.Signals = "SIGTERM") => {
     child.kill(signal);
     await withDeadline(closed, `the monitor has exited after ${signal}`);
     return child.exitCode;
@@ -56,5 +61,8 @@ export async function startMonitor(env: NodeJS.ProcessEnv, ...args: string[]): P
       Array.from(labels.matchAll(/="([^"]+)"/g), ([, value]) => value).join(" ");
     return Object.fromEntries(Array.from(samples, ([, labels, value]) => [getKey(labels), Number(value)]));
   };
-  return { pid: child.pid, address: getAddress(), readLog: () => log, read, stop: () => stop("SIGTERM") };
+  const readToken = () => readFileSync(/\(token in (.+)\)$/m.exec(log)?.[1] ?? "", "utf8").trim();
+  const request = (path: string) =>
+    fetch(`http://${getAddress()}${path}`, { headers: { authorization: `Bearer ${readToken()}` } });
+  return { pid: child.pid, address: getAddress(), readLog: () => log, readToken, request, read, stop };
 }

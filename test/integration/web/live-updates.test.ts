@@ -24,16 +24,17 @@ function startDaemon(sandbox: Sandbox): Promise<DetachedDaemon> {
   return DetachedDaemon.start(OVN_IC_COMMAND, { args: ["-vconsole:off"], databases });
 }
 
-/** Starts a monitor, and returns it with the URL of its web UI. */
+/** Starts a monitor, and returns it with the URL of its web UI and a function that returns the sign-in link. */
 async function startWebServer(sandbox: Sandbox, ...args: string[]) {
   const monitor = await startMonitor(sandbox.env, "--interval=0.5", ...args);
-  return { monitor, address: `http://${monitor.address}/` };
+  const getLink = () => `http://monitor:${monitor.readToken()}@${monitor.address}/`;
+  return { monitor, address: `http://${monitor.address}/`, getLink };
 }
 
 test("shows changes and errors in the browser without re-rendering unaffected views", async () => {
   const sandbox = await startTwoSyncedZones();
   await startDaemon(sandbox);
-  const { monitor, address } = await startWebServer(sandbox);
+  const { monitor, getLink } = await startWebServer(sandbox);
   const browser = await startBrowser();
   onTestFinished(() => browser.close());
   // Bypass the CSP so that axe can be injected below.
@@ -45,13 +46,13 @@ test("shows changes and errors in the browser without re-rendering unaffected vi
   const waitForFact = (text: string) => page.locator(".facts", { hasText: text }).waitFor();
   const waitForEvent = (text: string) => page.locator(".event-log li", { hasText: text }).waitFor();
 
-  await page.goto(address);
+  await page.goto(getLink());
   await waitForFact("2 zones on 1 transit switch");
   await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);
   await waitForFact("2 zones on 2 transit switches");
 
   // An unaffected view is not re-rendered.
-  await page.goto(`${address}#/zone/az2`);
+  await page.goto(`${getLink()}#/zone/az2`);
   await titled("az2");
   await page.locator("h1").evaluate((title) => title.setAttribute("data-seen", ""));
   await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts3"]);
@@ -61,7 +62,7 @@ test("shows changes and errors in the browser without re-rendering unaffected vi
     return (await page.getByRole("option", { name: "ts3" }).count()) > 0;
   }, "the search finds ts3");
   expect(await page.locator("h1").getAttribute("data-seen")).toBe("");
-  await page.goto(`${address}#/`);
+  await page.goto(`${getLink()}#/`);
   await sandbox.run("ovn-nbctl", ["lrp-set-enabled", "lr1-ts1", "disabled"], "az1");
   await waitForEvent("error: IC0412 az1");
   await page.getByRole("columnheader", { name: /^az1 failed/ }).waitFor();
@@ -99,11 +100,11 @@ test("shows a gateway failover, a stopped ovn-northd, and an unknown status afte
   );
   await run("ovn-sbctl", "lsp-bind cr-lr1-ts1 gw1");
   await startDaemon(sandbox);
-  const { monitor, address } = await startWebServer(sandbox);
+  const { monitor, getLink } = await startWebServer(sandbox);
   const browser = await startBrowser();
   onTestFinished(() => browser.close());
   const page = await browser.newPage();
-  await page.goto(address);
+  await page.goto(getLink());
   const port = page.locator(".matrix a.port", { hasText: "169.254.100.1/24" });
   const waitForLabel = (text: string) => port.getByText(text, { exact: true }).waitFor();
   await waitForLabel("active gw1");
@@ -132,8 +133,8 @@ test("shows a gateway failover, a stopped ovn-northd, and an unknown status afte
 
 test("sends the topology with a new error before the line of the event log", async () => {
   const sandbox = await startTwoSyncedZones();
-  const { address } = await startWebServer(sandbox);
-  const { body } = await fetch(`${address}api/v1/events`);
+  const { monitor } = await startWebServer(sandbox);
+  const { body } = await monitor.request("/api/v1/events");
   await sandbox.run("ovn-nbctl", ["lrp-set-enabled", "lr1-ts1", "disabled"], "az1");
   let received = "";
   for await (const text of body?.pipeThrough(new TextDecoderStream()) ?? []) {
@@ -149,17 +150,17 @@ test("serves the JSON of `topology` without waiting for a probe or analyzing aga
   const { stdout } = await runProgram([...OVN_IC_COMMAND, "topology", "--json"], env);
   const { monitor, address } = await startWebServer(sandbox, "--interval=600");
   const evaluations = await monitor.read("ovn_ic_analysis_evaluations_total");
-  const served = await (await fetch(`${address}api/v1/topology`)).text();
+  const served = await (await monitor.request("/api/v1/topology")).text();
   expect(parseJsonOutput(served)).toEqual({
     ...Object(parseJsonOutput(stdout)),
     timestamp: expect.any(String),
   });
   expect(await monitor.read("ovn_ic_analysis_evaluations_total")).toEqual(evaluations);
-  expect((await fetch(`${address}api/v2`)).status).toBe(404);
+  expect((await monitor.request("/api/v2")).status).toBe(404);
   expect((await fetch(address, { method: "POST" })).status).toBe(405);
 });
 
-test("requires the token if one is set, and a loopback address otherwise", async () => {
+test("requires the token of --http-token-file, which an address other than loopback needs", async () => {
   const sandbox = await startTestSandbox({ northd: false });
   const file = join(createTempDirectory(), "token");
   const token = "correct-horse-battery";

@@ -13,6 +13,7 @@ import { toPrintable } from "#core/util/printable";
 import { ProblemError } from "#core/util/problem";
 import { readTokenFile } from "#daemon/http-token";
 import type { MonitorSourceOptions } from "./monitor-options.ts";
+import { findGeneratedToken } from "./monitor-token.ts";
 import type { DoctorResults, StatusResults } from "./results.ts";
 
 interface ResultsByCommand {
@@ -29,6 +30,9 @@ const SERVED_DOCTOR_SCHEMA = {
   properties: { ...doctorSchema.properties, change: false, upgrade: false },
 };
 
+const TOKEN_HINT =
+  "the monitor logs its URL and its token file at startup; use that URL as the monitor's user, or pass the file";
+
 const INCOMPATIBLE = "the server is not a monitor of a compatible version";
 
 /**
@@ -41,15 +45,19 @@ export async function askMonitor<Name extends keyof ResultsByCommand>(
   options: MonitorSourceOptions,
 ): Promise<ResultsByCommand[Name]> {
   const url = buildUrl(command, options);
-  const token = options.httpTokenFile === undefined ? null : readTokenFile(options.httpTokenFile);
+  const { httpTokenFile } = options;
+  const token = httpTokenFile === undefined ? findGeneratedToken(url) : readTokenFile(httpTokenFile);
+  // The `fetch` of some runtimes would send the generated token to the proxy in HTTP_PROXY.
+  if (httpTokenFile === undefined && token !== null) process.env.no_proxy = process.env.NO_PROXY = "*";
   const signal = AbortSignal.timeout(toTimeoutMs(options.timeout));
-  const monitorOptions = token === null ? "--from" : "--from and --http-token-file";
+  const monitorOptions = httpTokenFile === undefined ? "--from" : "--from and --http-token-file";
   let hints = [`to read the databases instead, omit ${monitorOptions}`];
   try {
     const headers: Record<string, string> = token === null ? {} : { authorization: `Bearer ${token}` };
     const response = await fetch(url, { headers, redirect: "manual", signal });
     // The user should correct the request, because a direct read would not report the lost paths.
-    if (response.status === 400 || response.status === 401) hints = [];
+    if (response.status === 400) hints = [];
+    if (response.status === 401) hints = [TOKEN_HINT];
     const body = await readBody(response);
     // The error page of a proxy can quote the request.
     if (!response.ok)

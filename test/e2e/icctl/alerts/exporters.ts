@@ -4,6 +4,7 @@ import { once } from "node:events";
 import { rmSync } from "node:fs";
 import type { AddressInfo } from "node:net";
 import { createServer } from "node:net";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pipeline } from "node:stream";
 import type { Namespace } from "#test/e2e/namespaces";
@@ -34,7 +35,9 @@ export async function startExporter(
   rmSync(log, { force: true });
   const command = [...programCommand("ovn-icctl"), ...args, "--metrics-listen=0"];
   await namespace?.ip("link set lo up");
-  const process = new ChildDaemon(namespace?.inside(command) ?? command, log, { env });
+  const process = new ChildDaemon(namespace?.inside(command) ?? command, log, {
+    env: { XDG_STATE_HOME: tmpdir(), ...env },
+  });
   const own = await readListenAddress(log);
   const address = namespace === undefined ? own : await startRelay(namespace, own, process.exited);
   return { process, address, labels: { instance } };

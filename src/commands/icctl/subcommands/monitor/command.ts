@@ -18,17 +18,19 @@ import { setUpV8 } from "#platform/v8-tuning";
 import { createMonitorExporter } from "./metrics.ts";
 import { ResultsApi } from "./results-api.ts";
 import { createTransitionLog } from "./transition-log.ts";
+import type { WebAccess, WebAccessOptions } from "./web-access.ts";
+import { resolveWebAccess } from "./web-access.ts";
 import { WebUi } from "./web-ui.ts";
 
-interface MonitorOptions extends DeploymentOptions, MetricsOptions {
+interface MonitorOptions extends DeploymentOptions, MetricsOptions, WebAccessOptions {
   readonly metricsListen: string;
-  readonly httpTokenFile?: string;
   readonly interval: number;
 }
 
 export function monitorCommand(): Command {
   const command = addMetricsOptions(new Command("monitor"), "127.0.0.1:9477")
     .option("--http-token-file <FILE>", "Require the token in FILE for the web UI and the API")
+    .option("--no-http-token", "On loopback, open the web UI and the API to every local user")
     .option(
       "--interval <SECONDS>",
       "Pause between liveness probes, and between analyses of changed VM ports",
@@ -44,6 +46,7 @@ async function runMonitor(options: MonitorOptions): Promise<number> {
   if (options.interval === 0) throw new CommandError("invalid --interval: expected more than 0 seconds");
   setUpV8();
   const endpoints = await selectDeployment(options, "read");
+  const access = resolveWebAccess(options);
   const monitor = new HealthMonitor(endpoints, {
     ...getConnections(),
     interval: toTimeoutMs(options.interval),
@@ -52,8 +55,8 @@ async function runMonitor(options: MonitorOptions): Promise<number> {
   const signals = new TerminationSignals();
   try {
     const results = new ResultsApi(monitor, toTimeoutMs(options.interval));
-    const webUi = new WebUi(monitor, results, options.metricsListen, options.httpTokenFile);
-    await serve(monitor, webUi, options, signals.abortSignal).finally(() => webUi.close());
+    const webUi = new WebUi(monitor, results);
+    await serve(monitor, webUi, access, options, signals.abortSignal).finally(() => webUi.close());
     return EXIT_STATUS.ok;
   } finally {
     signals.release();
@@ -64,15 +67,19 @@ async function runMonitor(options: MonitorOptions): Promise<number> {
 async function serve(
   monitor: HealthMonitor,
   webUi: WebUi,
+  access: WebAccess,
   { metricsListen, metricsHost }: MonitorOptions,
   signal: AbortSignal,
 ): Promise<void> {
   const exporter = createMonitorExporter(() => monitor.report);
-  const server = await serveExporter(exporter, metricsListen, metricsHost, (request, socket) =>
-    webUi.handleRequest(request, socket),
+  const server = await serveExporter(
+    exporter,
+    metricsListen,
+    metricsHost,
+    (request, socket) => access.checkRequest(request) ?? webUi.handleRequest(request, socket),
   );
   log(`metrics at http://${server.address}/metrics`);
-  if (webUi.isEnabled) log(`web UI at http://${server.address}/`);
+  access.announce(server.address, log);
   const logTransitions = createTransitionLog((line) => {
     log(line);
     webUi.addEvent(line);
@@ -81,7 +88,10 @@ async function serve(
     logTransitions(report);
     webUi.update(report);
   };
-  await monitor.run(signal, onUpdate).finally(() => server.close());
+  await monitor.run(signal, onUpdate).finally(() => {
+    access.withdraw?.();
+    server.close();
+  });
 }
 
 function log(line: string): void {

@@ -11,8 +11,7 @@ import { formatError } from "#commands/shared/hints";
 import { formatJsonOutput } from "#commands/shared/json-output";
 import type { HttpRequest } from "#daemon/http-request";
 import type { HttpResponse } from "#daemon/http-server";
-import { isLoopback, sendResponse, textResponse } from "#daemon/http-server";
-import { HttpTokenAuth } from "#daemon/http-token";
+import { sendResponse, textResponse } from "#daemon/http-server";
 import { EventHistory } from "./event-history.ts";
 import type { ResultsApi } from "./results-api.ts";
 import { RESULT_PATHS } from "./results-api.ts";
@@ -41,11 +40,8 @@ interface CachedTopology extends Pick<MonitorReport, "health" | "isComplete"> {
 
 /** The caller must pass each report of the monitor to `update`, and must call `close`. */
 export class WebUi {
-  /** False if other hosts could connect without a token. All requests are then rejected. */
-  readonly isEnabled: boolean;
   readonly #monitor: HealthMonitor;
   readonly #results: ResultsApi;
-  readonly #token: HttpTokenAuth | null;
   readonly #subscribers: SseClients;
   readonly #history = new EventHistory();
   /** The connections of the unfinished requests, with their timeouts. */
@@ -60,21 +56,14 @@ export class WebUi {
   /** Set while the build of an outdated topology is postponed. */
   #retry: NodeJS.Timeout | undefined;
 
-  /** @throws ProblemError if the listen address or the token file is invalid */
-  constructor(monitor: HealthMonitor, results: ResultsApi, address: string, tokenFile: string | undefined) {
+  constructor(monitor: HealthMonitor, results: ResultsApi) {
     this.#monitor = monitor;
     this.#results = results;
-    this.#token = tokenFile === undefined ? null : new HttpTokenAuth(tokenFile);
-    this.isEnabled = this.#token !== null || isLoopback(address);
     this.#subscribers = new SseClients();
   }
 
-  /** Returns an error response, or null after taking over the connection. */
+  /** Serves a request that `WebAccess` has accepted. Returns an error response, or null after taking over the connection. */
   handleRequest(request: HttpRequest, socket: Socket): HttpResponse | null {
-    if (!this.isEnabled)
-      return textResponse(403, "the web UI requires --http-token-file on a non-loopback address\n");
-    const rejection = this.#token?.checkRequest(request) ?? null;
-    if (rejection !== null) return rejection;
     const paths = Object.values(PATHS);
     if (!paths.includes(request.path)) return textResponse(404, `${paths.join("\n")}\n`);
     if (this.#open.size >= MAX_OPEN_REQUESTS) return textResponse(503, "too many requests; retry later\n");

@@ -10,6 +10,7 @@ import { ResultsApi } from "#commands/icctl/subcommands/monitor/results-api";
 import { WebUi } from "#commands/icctl/subcommands/monitor/web-ui";
 import { resolveDeploymentEndpoints } from "#commands/shared/databases/endpoints";
 import { listenHttp } from "#daemon/http-server";
+import type { RunningMonitor } from "#test/harness/icctl/monitor";
 import { startMonitor } from "#test/harness/icctl/monitor";
 import { shareTenants } from "#test/harness/icctl/tenants";
 import { expectJsonDefinition, parseJsonOutput } from "#test/harness/json-output";
@@ -108,7 +109,7 @@ test("a path that a new policy closes fails its tenant, with the time, until the
   expect(await ask(address, "status", "--switch=ts-t2")).toMatchObject({ status: 0 });
   const doctor = await ask(address, "doctor", "-v", "--fail-on=never");
   expect(doctor).toMatchObject({ status: 0, stdout: expect.stringMatching(/^ {2}since \d{4}-/m) });
-  await expectEscapedOutput(address);
+  await expectEscapedOutput(monitor);
 
   for (const [, id = ""] of doctor.stdout.matchAll(/identity: (IC0655\S+)/g))
     expect(await runOvnIc(sandbox, "doctor", "mute", id)).toMatchObject({ status: 0 });
@@ -122,10 +123,10 @@ test("a path that a new policy closes fails its tenant, with the time, until the
 });
 
 /** Serves a monitor's responses under a path prefix, with a bell character in their free texts. */
-async function expectEscapedOutput(address: string): Promise<void> {
+async function expectEscapedOutput(monitor: RunningMonitor): Promise<void> {
   const freeText = /^(condition|controller|example|hint|id|name|northd|remembersSince|since|text|zone)$/;
   for (const command of ["status", "doctor"]) {
-    const results = await (await fetch(`http://${address}/api/v1/${command}`)).json();
+    const results = await (await monitor.request(`/api/v1/${command}`)).json();
     expectJsonDefinition("monitor.json", results);
     const body = JSON.stringify(results, (key, value) =>
       typeof value === "string" && freeText.test(key) ? `${value}\u0007` : value,
@@ -143,7 +144,7 @@ test("a monitor serves no results before its first analysis, or after its analys
   const interval = 10_000;
   const endpoints = resolveDeploymentEndpoints({}, (await getSandbox()).env);
   const monitor = new HealthMonitor(endpoints, { timeout: WAIT_TIMEOUT_MS, interval, readMutes: () => [] });
-  const webUi = new WebUi(monitor, new ResultsApi(monitor, interval), "0", undefined);
+  const webUi = new WebUi(monitor, new ResultsApi(monitor, interval));
   const server = await listenHttp("0", {}, { fallback: (...args) => webUi.handleRequest(...args) });
   onTestFinished(async () => {
     vi.restoreAllMocks();

@@ -95,7 +95,7 @@ test("the web UI merges the shards into the verdict, zones and paths that `topol
     ...process.env,
     ...env,
   });
-  const served = await (await fetch(`http://${monitor.address}/api/v1/topology`)).text();
+  const served = await (await monitor.request("/api/v1/topology")).text();
   expect(summarize(JSON.parse(served))).toEqual(summarize(JSON.parse(stdout)));
 });
 

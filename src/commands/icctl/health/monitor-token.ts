@@ -1,0 +1,150 @@
+/**
+ * The token that a monitor on loopback generates, and the records that let `--from URL` find it.
+ *
+ * Any local user can listen on the port of a monitor that has stopped. A client therefore sends the token only to an
+ * address whose record names a running process.
+ */
+import { randomBytes } from "node:crypto";
+import {
+  closeSync,
+  constants,
+  existsSync,
+  fstatSync,
+  linkSync,
+  mkdirSync,
+  openSync,
+  readFileSync,
+  readlinkSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
+import { homedir } from "node:os";
+import { dirname, isAbsolute, join } from "node:path";
+import { CommandError } from "#commands/shared/index";
+import { describeErrno, getErrno } from "#core/util/system-error";
+import { parseToken } from "#daemon/http-token";
+import { identifyProcess } from "#sandbox/process-identity";
+
+const DIRECTORY_NAME = "ovn-ic-monitor";
+/** The `StateDirectory` of ovn-ic-monitor.service. */
+const SERVICE_DIRECTORY = `/var/lib/${DIRECTORY_NAME}`;
+const TOKEN_FILE_NAME = "token";
+const TOKEN_BYTES = 32;
+const GROUP_OR_OTHER_ACCESS = 0o077;
+
+/** A token that the monitor has generated, and the file that keeps it. */
+export interface GeneratedToken {
+  readonly token: string;
+  readonly file: string;
+}
+
+/**
+ * Returns the caller's token, and generates it on first use. All monitors of a user share it.
+ *
+ * @throws CommandError if the file cannot be created, is invalid, or is not private
+ */
+export function loadGeneratedToken(): GeneratedToken {
+  let file = "the home directory";
+  try {
+    file = join(getUserDirectory(), TOKEN_FILE_NAME);
+    if (!existsSync(file)) createTokenFile(file);
+    const { text, stats } = readRegularFile(file);
+    if (stats.uid !== process.geteuid?.() || (stats.mode & GROUP_OR_OTHER_ACCESS) !== 0)
+      throw new Error("another user has access to it");
+    const token = parseToken(text);
+    if (token === null) throw new Error("its content is invalid");
+    return { token, file };
+  } catch (error) {
+    const fix = existsSync(file)
+      ? "delete it to get a new token"
+      : "set XDG_STATE_HOME to a writable directory";
+    throw new CommandError(`cannot keep the token in ${file}: ${describeErrno(error)}; ${fix}`);
+  }
+}
+
+/**
+ * Records that this process accepts the token on `address`, and returns a function that removes the record.
+ *
+ * @throws Error if the record cannot be written
+ */
+export function recordAddress({ file }: GeneratedToken, address: string): () => void {
+  const record = getRecordPath(dirname(file), address);
+  rmSync(record, { force: true });
+  writeFileSync(record, describeProcess(process.pid), { mode: 0o600, flag: "wx" });
+  return () => {
+    try {
+      rmSync(record);
+    } catch {
+      // Clients ignore the record of a process that has exited.
+    }
+  };
+}
+
+/** Returns the generated token of the running monitor at `url`, or null if the caller can read no such token. */
+export function findGeneratedToken({ protocol, hostname, port }: URL): string | null {
+  if (protocol !== "http:") return null;
+  for (const getDirectory of [getUserDirectory, () => SERVICE_DIRECTORY]) {
+    try {
+      const directory = getDirectory();
+      const record = readRegularFile(getRecordPath(directory, `${hostname}:${port || 80}`));
+      const token = readRegularFile(join(directory, TOKEN_FILE_NAME));
+      const isRunning = record.text === describeProcess(Number.parseInt(record.text, 10));
+      if (isRunning && record.stats.uid === token.stats.uid) return parseToken(token.text);
+    } catch {
+      // The monitor is remote, has stopped, or belongs to another user.
+    }
+  }
+  return null;
+}
+
+/** @throws Error if the user has no home directory */
+function getUserDirectory(): string {
+  const { XDG_STATE_HOME = "" } = process.env;
+  const base = isAbsolute(XDG_STATE_HOME) ? XDG_STATE_HOME : join(homedir(), ".local/state");
+  if (!isAbsolute(base)) throw new Error("HOME is not an absolute path");
+  return join(base, DIRECTORY_NAME);
+}
+
+function getRecordPath(directory: string, address: string): string {
+  return join(directory, `${address}.pid`);
+}
+
+/**
+ * Identifies a running process, and the caller's loopback interface. Pids and start times repeat after a reboot, and
+ * other hosts or containers can share the directory.
+ *
+ * @throws Error if the process does not run
+ */
+function describeProcess(pid: number): string {
+  const identity = identifyProcess(pid);
+  if (identity === undefined) throw new Error(`process ${pid} is not in /proc`);
+  const bootId = readFileSync("/proc/sys/kernel/random/boot_id", "utf8").trim();
+  return `${pid} ${identity.startTime} ${bootId} ${readlinkSync("/proc/self/ns/net")}\n`;
+}
+
+function createTokenFile(file: string): void {
+  mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
+  const temporary = `${file}.${randomBytes(8).toString("hex")}.tmp`;
+  try {
+    const token = randomBytes(TOKEN_BYTES).toString("hex");
+    writeFileSync(temporary, `${token}\n`, { mode: 0o600, flag: "wx", flush: true });
+    // Unlike a rename, a link keeps the token of a monitor that has started at the same time.
+    linkSync(temporary, file);
+  } catch (error) {
+    if (getErrno(error) !== "EEXIST") throw error;
+  } finally {
+    rmSync(temporary, { force: true });
+  }
+}
+
+/** Root also reads the directory of the service's user, so this function neither follows a link nor blocks on a FIFO. */
+function readRegularFile(file: string) {
+  const descriptor = openSync(file, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
+  try {
+    const stats = fstatSync(descriptor);
+    if (!stats.isFile()) throw new Error("it is not a regular file");
+    return { text: readFileSync(descriptor, "utf8"), stats };
+  } finally {
+    closeSync(descriptor);
+  }
+}
