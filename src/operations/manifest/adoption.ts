@@ -7,10 +7,9 @@ import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { ZoneRequest } from "./apply-zone.ts";
 import type { Claim } from "./claims.ts";
 import { findRouter, listAttachedPorts } from "./existing-ports.ts";
+import { summarizeObjects } from "./obsolete-objects.ts";
 import type { AnyTransaction } from "./ownership.ts";
 import { adoptKeys, adoptRow, toAnyTransaction } from "./ownership.ts";
-import type { ObjectNames } from "./validate.ts";
-import { summarizeObjects } from "./validate.ts";
 
 /**
  * Plans the edits that make the manifests the owners of the existing objects and keys that they list. Warns
@@ -48,7 +47,7 @@ export function planAdoption(
     fill: (txn) => adopt(toAnyTransaction(txn), null),
   };
   const warnings = [...obstacles].map(([obstacle, group]) => {
-    const { count, subject } = summarizeClaims(group);
+    const { count, subject } = summarizeObjects(group);
     return { zone: null, text: `${subject} ${count === 1 ? "is" : "are"} not adopted: ${obstacle}` };
   });
   return { edits: [icEdit, ...zoneEdits], warnings };
@@ -103,20 +102,9 @@ function listExclusiveRouters(
   );
 }
 
-function summarizeClaims(claims: readonly Claim[]): ReturnType<typeof summarizeObjects> {
-  const list = (kind: keyof ObjectNames) =>
-    claims.flatMap((claim) => (claim.kind === kind ? claim.name : []));
-  return summarizeObjects({
-    switches: list("switches"),
-    routers: list("routers"),
-    groups: list("groups"),
-    ports: list("ports"),
-  });
-}
-
 /** Reports the listed objects that have no owner and can be adopted. */
 export function findUnownedObjects(claims: readonly Claim[]): Problem[] {
-  const { count, subject } = summarizeClaims(
+  const { count, subject } = summarizeObjects(
     classifyClaims(claims).adoptable.filter(({ owner }) => owner === undefined),
   );
   if (count === 0) return [];

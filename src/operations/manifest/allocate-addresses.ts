@@ -60,7 +60,13 @@ export function allocateAddresses(
     attachments: request.attachments.map((attachment) => allocator.complete(request.zone, attachment)),
   }));
   const isPruning = requests.some(({ prune }) => prune);
-  const deleted = new Set(isPruning ? listObsoleteIcObjects(planned, retained).transit_switches : []);
+  const deleted = new Set(
+    isPruning
+      ? listObsoleteIcObjects(planned, retained).flatMap(({ kind, name }) =>
+          kind === "switches" ? name : [],
+        )
+      : [],
+  );
   const released = requests
     .flatMap((request) => listReleasedAddresses(session, request))
     .filter(({ transitSwitch }) => !deleted.has(transitSwitch));

@@ -9,7 +9,7 @@ import { applyAssertions, hasOnlyAssertions } from "./apply-assertions.ts";
 import { ManifestError } from "./location.ts";
 import type { KeyValues, Manifest, TransitRouterManifest } from "./manifest.ts";
 import { getManifestName, listAttachedSwitches } from "./manifest.ts";
-import type { AnyTransaction, DeclaredKeys } from "./ownership.ts";
+import type { AnyTransaction, DeclaredKeys, ManifestObject } from "./ownership.ts";
 import {
   applyKeys,
   findPlatform,
@@ -203,23 +203,26 @@ export function planIcPrune(manifests: readonly Manifest[]): DatabaseEdit<"icNb"
   });
 }
 
-/** Returns the names of IC-NB rows that belong to the manifests but are no longer listed in them. */
+/** Returns the IC-NB rows that belong to the manifests but are no longer listed in them. */
 export function listObsoleteIcObjects(
   transaction: Transaction<Schemas["icNb"]>,
   manifests: readonly Manifest[],
-): Record<TransitKind["section"] | "ports", string[]> {
-  const getName = (row: AnyRow) => String(row["name"]);
-  const names: ReturnType<typeof listObsoleteIcObjects> = {
-    transit_switches: [],
-    transit_routers: [],
-    ports: [],
-  };
-  for (const kind of TRANSIT_KINDS) {
-    const transits = inspectTransits(toAnyTransaction(transaction), manifests, kind);
-    names[kind.section] = transits.flatMap(({ row, isObsolete }) => (isObsolete ? getName(row) : [])).sort();
-    names.ports = [...names.ports, ...transits.flatMap(({ obsoletePorts }) => obsoletePorts.map(getName))];
-  }
-  return names;
+): ManifestObject[] {
+  const describe = (kind: ManifestObject["kind"], table: string, row: AnyRow): ManifestObject => ({
+    kind,
+    name: String(row["name"]),
+    owner: getCreator(table, row),
+  });
+  return TRANSIT_KINDS.flatMap((kind) =>
+    inspectTransits(toAnyTransaction(transaction), manifests, kind).flatMap(
+      ({ row, isObsolete, obsoletePorts }) => [
+        ...(isObsolete
+          ? [describe(kind.table === "Transit_Switch" ? "switches" : "routers", kind.table, row)]
+          : []),
+        ...obsoletePorts.map((port) => describe("ports", kind.portTable, port)),
+      ],
+    ),
+  );
 }
 
 /**

@@ -33,16 +33,11 @@ import type { LocatedProblem } from "./location.ts";
 import { ManifestError, withLocation } from "./location.ts";
 import type { Manifest } from "./manifest.ts";
 import { getManifestName } from "./manifest.ts";
+import { describeObsoleteObjects, findReplacedManifests, listObsoleteObjects } from "./obsolete-objects.ts";
 import { getCreator } from "./ownership.ts";
 import { requireKnownReferences, requireSharedTransits } from "./references.ts";
 import { listAllOwners } from "./tenant-rows.ts";
-import {
-  findAttachmentErrors,
-  findDrainWarnings,
-  findIcErrors,
-  findObsoleteObjects,
-  findUnmanagedOptions,
-} from "./validate.ts";
+import { findAttachmentErrors, findDrainWarnings, findIcErrors, findUnmanagedOptions } from "./validate.ts";
 import { omitOtherZones, retainAssertedSwitches, retainSharedRows, selectZones } from "./zone-part.ts";
 
 /** The options of `applyManifest`. */
@@ -208,7 +203,9 @@ function buildRequest(
   const { zones, icEdit, planned } = allocation;
   requireSharedTransits(deployment, planned, manifests, requests);
   const deletions = prune ? [...zones.map(planChassisGroupPrune), planIcPrune(retained)] : [];
-  const obsolete = prune ? [] : findObsoleteObjects(session, retained, zones);
+  const obsolete = listObsoleteObjects(session, retained, zones);
+  const replaced = findReplacedManifests(deployment, shared, obsolete);
+  if (prune) errors.push(replaced);
   const adoption = adopt ? planAdoption(deployment, claims, zones) : null;
   warnings.push(adoption?.warnings ?? findUnownedObjects(claims));
   if (prune) warnings.push(findUnusedNames(deployment, manifests));
@@ -219,7 +216,7 @@ function buildRequest(
       ...errors.flat().map((error) => addSourceHint(error, options)),
       ...findSharedGroupErrors(claims),
     ],
-    warnings: [...warnings.flat(), ...obsolete],
+    warnings: [...warnings.flat(), ...(prune ? [] : describeObsoleteObjects(obsolete, replaced))],
     scopes: manifests.flatMap((manifest) => listScopes(manifest, prune)),
     detachments: prune ? manifests.flatMap(listPossibleDetachments) : [],
   };

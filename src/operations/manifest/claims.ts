@@ -14,21 +14,16 @@ import type { ManifestLocation } from "./location.ts";
 import { ManifestError } from "./location.ts";
 import type { ChassisPriorities, Manifest } from "./manifest.ts";
 import { getManifestName } from "./manifest.ts";
-import type { DeclaredKeys } from "./ownership.ts";
+import type { DeclaredKeys, ManifestObject } from "./ownership.ts";
 import { findPlatform, getCreator, getRecordColumn } from "./ownership.ts";
-import type { ObjectNames } from "./validate.ts";
 
 /** An existing object that a manifest lists. */
-export interface Claim {
+export interface Claim extends ManifestObject {
   readonly manifest: string;
   /** null for an object in IC-NB. */
   readonly zone: string | null;
-  readonly kind: keyof ObjectNames;
-  readonly name: string;
   /** The row that records the owner. */
   readonly row: { readonly table: string; readonly uuid: Uuid };
-  /** The manifest that owns the object. */
-  readonly owner: string | undefined;
   /** Why the manifest cannot own the object, such as `managed by Incus`. */
   readonly obstacle: string | undefined;
   /** The declared keys, and the row that has them if it is not `row`. */

@@ -99,3 +99,9 @@ export function listAttachedSwitches({ zones = {} }: Manifest): string[] {
     .flatMap((zone) => Object.values(zone?.routers ?? {}))
     .flatMap((router) => Object.keys(router?.transit_switches ?? {}));
 }
+
+/** Checks whether a manifest lists a transit switch, a transit router or a router's port. */
+export function listsObjects(manifest: Manifest): boolean {
+  const transits = Object.keys({ ...manifest.transit_switches, ...manifest.transit_routers });
+  return transits.length > 0 || listAttachedSwitches(manifest).length > 0;
+}

@@ -45,6 +45,14 @@ export interface KeyDeclaration {
   readonly path?: readonly string[];
 }
 
+/** An object that a manifest can own. */
+export interface ManifestObject {
+  readonly kind: "switches" | "routers" | "groups" | "ports";
+  readonly name: string;
+  /** The manifest that owns the object. */
+  readonly owner: string | undefined;
+}
+
 /** A row, and its zone or database for error messages. */
 export interface LocatedRow {
   readonly table: string;

@@ -12,16 +12,12 @@ import {
   TAG_RULES_OPTION,
   VXLAN_MODE_OPTION,
 } from "#core/schema/keys/index";
-import { formatCountedNoun } from "#core/util/counted-noun";
 import { findClosestMatch } from "#core/util/nearest";
 import type { Problem } from "#core/util/problem";
-import { summarizeNames } from "#core/util/summarize-names";
 import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
 import { findTagRuleErrors } from "../attach/attach-checks.ts";
-import type { ChangeSession } from "../pipeline/index.ts";
-import { listObsoleteIcObjects } from "./apply-ic.ts";
 import type { ZoneRequest } from "./apply-zone.ts";
-import { listObsoleteAttachments, listObsoleteChassisGroups, locateAttachment } from "./apply-zone.ts";
+import { locateAttachment } from "./apply-zone.ts";
 import { findExistingPort, findRouter, listAttachedPorts } from "./existing-ports.ts";
 import type { LocatedProblem } from "./location.ts";
 import type { KeyValues, Manifest, ZoneManifest } from "./manifest.ts";
@@ -198,53 +194,4 @@ export function findDrainWarnings({ zone, specs }: ZoneRequest, view: ZoneView):
   if (!isDrained(view) || !isListed) return [];
   const text = `the zone stays drained; the manifest's ${ADVERTISE_OPTION.name} takes effect after ovn-icctl az undrain`;
   return [{ zone, text }];
-}
-
-/** The names of the objects that a manifest can own, by kind. */
-export type ObjectNames = Readonly<Record<"switches" | "routers" | "groups" | "ports", readonly string[]>>;
-
-/** Counts objects and describes them in a phrase, such as `transit switch ts1 and 2 ports`. */
-export function summarizeObjects({ switches, routers, groups, ports }: ObjectNames): {
-  count: number;
-  subject: string;
-} {
-  const subject = [
-    ...summarizeNames("transit switch", [...switches].sort(), "transit switches"),
-    ...summarizeNames("transit router", [...routers].sort()),
-    ...summarizeNames("HA chassis group", [...groups].sort()),
-    ...(ports.length === 0 ? [] : [formatCountedNoun(ports.length, "port")]),
-  ].join(" and ");
-  return { count: [switches, routers, groups, ports].flat().length, subject };
-}
-
-/**
- * Reports objects that belong to the manifests but are no longer listed in them. These objects are deleted
- * only with `--prune`.
- */
-export function findObsoleteObjects(
-  session: ChangeSession,
-  manifests: readonly Manifest[],
-  requests: readonly ZoneRequest[],
-): Problem[] {
-  const ic = listObsoleteIcObjects(session.icNb.replica.transaction(), manifests);
-  const zones = requests.map((request) => {
-    const txn = session.openZone("nb", request.zone).replica.transaction();
-    return { ports: listObsoleteAttachments(txn, request), groups: listObsoleteChassisGroups(txn, request) };
-  });
-  const objects = {
-    switches: ic.transit_switches,
-    routers: ic.transit_routers,
-    groups: zones.flatMap(({ groups }) => groups.map(({ name }) => name)),
-    ports: [...ic.ports, ...zones.flatMap(({ ports }) => ports.map(({ port }) => port.name))],
-  };
-  const { count, subject } = summarizeObjects(objects);
-  if (count === 0) return [];
-  const [verb, pronoun] = count === 1 ? ["is", "it"] : ["are", "them"];
-  return [
-    {
-      zone: null,
-      text: `${subject} ${verb} no longer in the manifest`,
-      hints: [{ parts: ["use ", { option: "prune" }, ` to delete ${pronoun}`] }],
-    },
-  ];
 }

@@ -21,7 +21,7 @@ export type {
 } from "./plan/run-types.ts";
 export { CHANGE_OPTIONS, ChangeError } from "./plan/run-types.ts";
 export { listSuspendedZones } from "./plan/validate.ts";
-export { getZoneWaiver, isWaived, listWaivedZones } from "./plan/waivers.ts";
+export { getZoneWaiver, isWaived, listWaivedZones, REPLACE_MANIFEST_PREFIX } from "./plan/waivers.ts";
 export type { IcTableSelection, OpenDatabase } from "./session/session.ts";
 export { ChangeSession, SESSION } from "./session/session.ts";
 export { summarizeForwarding } from "./simulate/deployment-forwarding.ts";

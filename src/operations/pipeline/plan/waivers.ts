@@ -7,6 +7,8 @@ import { ProblemError } from "#core/util/problem";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 
 export const JOIN_DOMAINS_WAIVER = "join-domains";
+/** The start of the reason that lets a manifest prune all objects of its name, which follows. */
+export const REPLACE_MANIFEST_PREFIX = "replace-manifest=";
 const ZONE_PREFIX = "unreachable-zone=";
 /**
  * The maximum number of finding identities in a suggested `--allow` option. A longer list would fill the
@@ -55,6 +57,7 @@ export function requireKnownWaivers({ zones }: DeploymentState, allow: readonly 
     const reject = (why: string, hint: string) =>
       new ProblemError(`cannot allow "${reason}": ${why}`, { code: "invalid-argument", hints: [hint] });
     if (reason === JOIN_DOMAINS_WAIVER || isJoinWaiver(reason)) continue;
+    if (reason.startsWith(REPLACE_MANIFEST_PREFIX)) continue;
     const prefix = [ZONE_PREFIX, getCronWaiver("")].find((candidate) => reason.startsWith(candidate));
     if (prefix !== undefined) {
       if (zones.has(reason.slice(prefix.length))) continue;
@@ -64,7 +67,7 @@ export function requireKnownWaivers({ zones }: DeploymentState, allow: readonly 
     if (!DOCTOR_CHECKS.some((check) => check.code === code))
       throw reject(
         "unknown reason",
-        `expected a finding's identity or code, ${JOIN_DOMAINS_WAIVER}, ${getCronWaiver("NAME")} or ${getZoneWaiver("NAME")}`,
+        `expected a finding's identity or code, ${JOIN_DOMAINS_WAIVER}, ${REPLACE_MANIFEST_PREFIX}NAME, ${getCronWaiver("NAME")} or ${getZoneWaiver("NAME")}`,
       );
     if (code === reason && !isWaivableByCode(code))
       throw reject("the check reports many kinds of faults", "use the identity that the refusal prints");

@@ -90,6 +90,51 @@ test("the first prune of a manifest that has more than a name does not doubt the
   });
 });
 
+const COPY = { transit_switches: { ts3: null }, zones: { az1: attach("blue", "ts3") } };
+const ON_TS1 = { zones: { az1: attach("red", "ts1"), az2: attach("red", "ts1") } };
+
+/** Applies `before`, prunes with `after`, and returns the manifests that need a waiver for their replacement. */
+async function listReplaced(
+  before: Sections,
+  after: Sections,
+  options: ApplyManifestOptions = {},
+  hasPeer = false,
+) {
+  const deployment = await createDeployment();
+  await apply(deployment, before);
+  if (hasPeer) deployment.configuredZones = ["az1"];
+  const { plan } = await apply(deployment, after, { ...PRUNE, ...options });
+  return plan.errors.flatMap(({ waiver }) => waiver?.match(/^replace-manifest=(.*)/)?.[1] ?? []);
+}
+
+test.each<[string, ...Parameters<typeof listReplaced>]>([
+  ["another switch and router", IN_BOTH_ZONES, COPY],
+  ["another router on a switch that it does not own", ON_TS1, { zones: { az1: attach("blue", "ts1") } }],
+  ["another switch, in one of two zones", IN_BOTH_ZONES, COPY, { zones: ["az1"] }],
+  ["a new port of a peer", ON_TS1, { zones: { az2: attach("blue", "ts1") } }, { zones: ["az1"] }, true],
+])("a prune is refused if the manifest lists only %s", async (_, ...change) => {
+  expect(await listReplaced(...change)).toEqual(["red"]);
+});
+
+test.each<[string, ...Parameters<typeof listReplaced>]>([
+  ["has its own name", IN_BOTH_ZONES, { ...COPY, name: "blue" }],
+  ["has the waiver", IN_BOTH_ZONES, COPY, { allow: ["replace-manifest=red"] }],
+  ["is empty", IN_BOTH_ZONES, {}],
+  ["keeps its switch", IN_BOTH_ZONES, { ...TS2, zones: { az1: attach("blue", "ts2") } }],
+  ["keeps one port", ON_TS1, { zones: { az2: attach("red", "ts1") } }],
+  ["keeps the port of a peer", ON_TS1, { zones: { az2: attach("red", "ts1") } }, { zones: ["az1"] }, true],
+])("a prune does not count as a replacement if the manifest %s", async (_, ...change) => {
+  expect(await listReplaced(...change)).toEqual([]);
+});
+
+test("without a prune, the warning about a copy suggests another name first", async () => {
+  const deployment = await createDeployment();
+  await apply(deployment, IN_AZ1);
+  const { plan, errors } = await apply(deployment, COPY);
+  expect(errors).toEqual([]);
+  expect(plan.warnings.map(({ hints }) => hints?.[0])).toContainEqual(expect.stringContaining("own name"));
+});
+
 test("a zone applies only its own part, and the last zone that leaves prunes the switch", async () => {
   const deployment = await createDeployment();
   const manifest = {
