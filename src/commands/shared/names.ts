@@ -9,6 +9,8 @@ export function collectValues(value: string, previous: readonly string[] = []): 
 export function collectNames(text: string, previous: readonly string[] = []): string[] {
   const names = text.split(",");
   if (names.includes("")) throw new InvalidArgumentError("Expected comma-separated names.");
+  // A name can start or end with a space, so trimming could select the wrong object.
+  if (/\s,|,\s/.test(text)) throw new InvalidArgumentError("Expected no spaces around the commas.");
   return [...previous, ...names];
 }
 

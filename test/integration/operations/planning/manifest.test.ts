@@ -3,7 +3,7 @@ import { formatReservationKey } from "#core/model/index";
 import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import { ASSERTIONS_KEY_PREFIX, listStoredAssertions } from "#core/model/transit/assertions";
 import type { ApplyManifestOptions } from "#operations/manifest/apply-manifest";
-import type { Manifest, ZoneManifest } from "#operations/manifest/index";
+import type { KeyValues, Manifest, ZoneManifest } from "#operations/manifest/index";
 import { applyManifest, exportManifest } from "#operations/manifest/index";
 import type { AttachmentManifest, ChassisPriorities } from "#operations/manifest/manifest";
 import { setZoneDrained } from "#operations/pipeline/simulate/zone-drain";
@@ -524,4 +524,31 @@ test("a reservation of a manifest conflicts with a concurrent one", async () => 
   for (const { _uuid } of [...txn.rows("Transit_Switch")])
     txn.setKey("Transit_Switch", _uuid, "external_ids", formatReservationKey("169.254.100.3/24"), "vpc7");
   expect(() => fill(txn)).toThrow("169.254.100.3/24 was just allocated to vpc7");
+});
+
+/** Sets the options of a new port, and returns the codes of the refusals that concern their values. */
+async function listValueErrors(options: KeyValues) {
+  const sections = { ...TS2, zones: { az1: attach("red", "ts2", { options }) } };
+  const { plan } = await apply(await createDeployment(), sections);
+  return plan.errors.flatMap(({ waiver }) => waiver?.match(/^IC(0501|0506|0633)/)?.[0] ?? []);
+}
+
+test.each<[string, KeyValues[string], string[]]>([
+  ["ic-route-learn-tag-rules", "block:red, blue", ["IC0506"]],
+  ["ic-route-learn-tag-rules", "block:red blue", ["IC0506"]],
+  ["ic-route-learn-tag-rules", "allow: red", ["IC0506"]],
+  ["ic-route-learn-tag-rules", ["block:red ", "blue"], ["IC0506"]],
+  ["ic-route-learn-tag-rules", ["block:red", "block:blue"], ["IC0506"]],
+  ["ic-route-learn-tag-rules", ["block:red", "blue"], []],
+  ["ic-route-learn-tag-rules", "block:red,team:blue", []],
+  ["ic-route-filter-tag", ["red", "blue"], ["IC0506"]],
+  ["ic-route-filter-tag", ["red"], []],
+  ["ic-route-tag", "blue ", ["IC0506"]],
+  ["ic-route-tag", "blue", []],
+  ["ic-route-deny-learn", "10.8.0.0/16 10.9.0.0/16", ["IC0501"]],
+  ["ic-route-deny-learn", "10.8.0.0/16, 10.9.0.0/16", []],
+  ["ic-route-aggregate", "10.8.0.0/16 10.9.0.0/16", ["IC0633"]],
+  ["ic-route-aggregate", "10.8.0.0/16 , 10.9.0.0/16", []],
+])("%s: %j is refused with %j", async (option, value, codes) => {
+  expect(await listValueErrors({ [option]: value })).toEqual(codes);
 });

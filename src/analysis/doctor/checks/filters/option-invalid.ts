@@ -4,7 +4,7 @@ import { inspectRouteFixes, setOptionFix } from "#analysis/fixes/fixes";
 import type { Diagnostic, RowRef } from "#core/model/index";
 import { toRowRef } from "#core/model/index";
 import { isNewerThanTable } from "#core/model/releases/releases";
-import { IC_OPTIONS } from "#core/schema/keys/index";
+import { FILTER_TAG_OPTION, IC_OPTIONS, ROUTE_TAG_OPTION, TAG_RULES_OPTION } from "#core/schema/keys/index";
 import { findClosestMatch } from "#core/util/nearest";
 import type { LoadedZone } from "#deployment/state/deployment-state";
 import { listOptionRows } from "#deployment/state/ignored-options";
@@ -28,7 +28,10 @@ export const optionInvalid = defineCheck({
       if (diagnostic.reason === "invalid-option") yield describeRejectedValue(zone, diagnostic);
     for (const { subject, options } of listOptionRows(zone))
       for (const [option, value] of options) {
-        const found = checkName(zone, subject, option, value) ?? checkBoolean(zone, subject, option, value);
+        const found =
+          checkName(zone, subject, option, value) ??
+          checkBoolean(zone, subject, option, value) ??
+          checkTags(zone, subject, option, value);
         if (found !== null)
           yield { zone: zone.name, rows: [subject], key: [subject, `${option}=${value}`], ...found };
       }
@@ -61,6 +64,21 @@ function checkBoolean(
   return {
     text: `${option}=${JSON.stringify(value)} on ${row} is treated as ${fallback}; only "${override}" ${verb}s it`,
     fix: [{ ...setOptionFix(zone, subject, option, override), condition: `the option should be ${verb}d` }],
+  };
+}
+
+/** Reports a tag that contains a part of a list's syntax. As in OVN, the controller compares such a tag literally. */
+function checkTags(zone: LoadedZone, subject: RowRef, option: string, value: string): OptionFinding | null {
+  const isList = option === TAG_RULES_OPTION.name;
+  if (!isList && option !== ROUTE_TAG_OPTION.name && option !== FILTER_TAG_OPTION.name) return null;
+  // The controller itself reports rules without a valid action.
+  const tags = isList ? (/^(?:allow|block):(.*)/s.exec(value)?.[1]?.split(",") ?? []) : [value];
+  const tag = tags.find((entry) => /[\s,]|^(?:allow|block):/.test(entry));
+  if (tag === undefined) return null;
+  const expected = isList ? "allow:TAG,... or block:TAG,..." : "one tag";
+  return {
+    text: `${option}=${JSON.stringify(value)} on ${subject.table} ${subject.name} names the tag ${JSON.stringify(tag)}; expected ${expected} without spaces`,
+    fix: inspectRouteFixes(zone.name, subject),
   };
 }
 

@@ -3,6 +3,7 @@ import { InvalidArgumentError } from "commander";
 import type { ChangeEvent, ExplainedChange } from "#analysis/events/index";
 import { RESOURCE_KIND_NAMES } from "#analysis/events/index";
 import { parsePrefixArgument } from "#commands/icctl/format/prefix-argument";
+import { collectNames } from "#commands/shared/names";
 import type { Prefix } from "#core/net/prefix";
 import { parsePrefix, prefixContains } from "#core/net/prefix";
 import type { DeploymentState } from "#deployment/state/deployment-state";
@@ -66,7 +67,7 @@ function createFilterParser<T>(
   parse: (text: string) => T,
 ): (text: string, before?: IncludeExclude<T>) => IncludeExclude<T> {
   return (text, before = { include: [], exclude: [] }) => {
-    const words = text.split(",").filter((word) => word !== "");
+    const words = collectNames(text);
     const [exclude, include] = [true, false].map((negated) =>
       words.filter((word) => word.startsWith("!") === negated).map((word) => parse(word.replace("!", ""))),
     );
