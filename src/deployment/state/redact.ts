@@ -4,27 +4,11 @@ import { isJsonObject } from "ovsdb-client-ts/internal";
 import { SCHEMAS, SERVER_CONFIG_TABLES } from "#core/model/index";
 import { extendSchema } from "#core/model/rbac/index";
 import { splitCommandError } from "#core/util/command-errors";
+import { isSecretKey, REDACTED, redactUrls } from "#core/util/secrets";
 import type { DumpResult } from "./database-dump.ts";
 import { isDatabaseDump } from "./database-dump.ts";
 import type { DeploymentDumps } from "./deployment-state.ts";
 import type { SnapshotReports } from "./snapshot.ts";
-
-/** The text that replaces a secret. */
-export const REDACTED = "<redacted>";
-
-/** A value is a secret if its key contains any of these substrings. */
-const SECRET_SUBSTRINGS = /passw|passphrase|secret|token|credential|psk|(?:api|access|auth|priv|private)key/;
-
-/**
- * These words indicate a secret only when they appear as whole words. OVN's tunnel keys are identifiers, not
- * secrets.
- */
-const SECRET_WORDS = /\b(?:pass|pwd|auth|authorization|community|(?<!\b(?:tnl|tunnel) )keys?)\b/;
-
-function isSecretKey(key: string): boolean {
-  const words = key.replace(/([a-z])([A-Z])/g, "$1 $2").replace(/[^a-z]+/gi, " ");
-  return SECRET_SUBSTRINGS.test(key.toLowerCase()) || SECRET_WORDS.test(words.toLowerCase());
-}
 
 /** The starts of connection errors that contain neither an argument nor output of the command. */
 const SAFE_ERROR_START =
@@ -38,7 +22,7 @@ interface Bundle {
 /**
  * Returns a redacted copy of a bundle. The listeners and TLS settings are removed. A map value is replaced if its key
  * suggests a secret, and an undeclared column is replaced if its name or the name of its table does. The details of
- * a command's error are replaced in every string.
+ * a command's error and the secrets of a URL are replaced in every string.
  */
 export function redactBundle({ dumps, reports }: Bundle): Bundle {
   const filtered = {
@@ -62,7 +46,7 @@ export function redactBundle({ dumps, reports }: Bundle): Bundle {
 export function hasRedactedValues(dump: DumpResult): boolean {
   const isRedacted = (value: unknown): boolean =>
     typeof value === "string"
-      ? value.endsWith(REDACTED)
+      ? value.includes(REDACTED)
       : isContainer(value) && Object.values(value).some(isRedacted);
   return isDatabaseDump(dump) && isRedacted(dump.tables);
 }
@@ -81,8 +65,12 @@ function isContainer(value: unknown): value is object {
   return typeof value === "object" && value !== null;
 }
 
-/** Keeps only the kind of a command's error. Both output streams of the command can quote its arguments. */
 function redactText(text: string): string {
+  return redactUrls(redactCommandError(text));
+}
+
+/** Keeps only the kind of a command's error. Both output streams of the command can quote its arguments. */
+function redactCommandError(text: string): string {
   const { prefix, error } = splitCommandError(text);
   if (prefix === "") return text;
   const kind = SAFE_ERROR_START.exec(error)?.[0];

@@ -8,7 +8,7 @@ import { CREATOR_KEY, SHARED_TRANSIT_KEY } from "#core/schema/keys/index";
 import { applyAssertions, hasOnlyAssertions } from "./apply-assertions.ts";
 import { ManifestError } from "./location.ts";
 import type { KeyValues, Manifest, TransitRouterManifest } from "./manifest.ts";
-import { getManifestName, listAttachedSwitches } from "./manifest.ts";
+import { getManifestName, listAttachedSwitches, listsObjects } from "./manifest.ts";
 import type { AnyTransaction, DeclaredKeys, ManifestObject } from "./ownership.ts";
 import {
   applyKeys,
@@ -55,8 +55,9 @@ export function planIcApply(manifests: readonly Manifest[], selection: ZoneSelec
     for (const kind of TRANSIT_KINDS) createTransits(txn, manifests, kind);
     applyAssertions(typed, manifests, selection);
     for (const manifest of manifests) {
-      for (const { _uuid } of txn.rows("IC_NB_Global"))
-        declared.add(_uuid, [getManifestName(manifest)], { options: manifest.options });
+      if (manifest.options !== undefined || manifest.zones !== undefined || listsObjects(manifest))
+        for (const { _uuid } of txn.rows("IC_NB_Global"))
+          declared.add(_uuid, [getManifestName(manifest)], { options: manifest.options });
       for (const kind of TRANSIT_KINDS) applyTransits(txn, manifest, kind, declared);
     }
     for (const table of ["IC_NB_Global", ...TRANSIT_KINDS.flatMap((kind) => [kind.table, kind.portTable])])

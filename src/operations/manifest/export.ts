@@ -6,6 +6,7 @@ import type { TransitSwitch } from "#core/schema/ic-nb";
 import { is, requireArguments } from "#core/util/arguments";
 import { compareNatural } from "#core/util/natural-order";
 import { ProblemError } from "#core/util/problem";
+import { holdsSecret } from "#core/util/secrets";
 import { suggestCommand } from "#core/util/suggested-commands";
 import { listSelectedDomains } from "#deployment/scope/select-domains";
 import type { DomainSelector } from "#deployment/state/deployment-scope";
@@ -15,6 +16,7 @@ import { DEPLOYMENT, UNNAMED_ZONE } from "#deployment/state/deployment-state";
 import { isTransitSettingKey } from "./apply-ic.ts";
 import { listGroupPriorities, listLivePorts, listPriorities } from "./existing-ports.ts";
 import type { AttachmentManifest, ChassisPriorities, Manifest, ZoneManifest } from "./manifest.ts";
+import { MAP_COLUMNS } from "./manifest.ts";
 import { getUndrainedOptions, isOwnershipKey } from "./ownership.ts";
 import { chooseManifestName, selectTenantRows } from "./tenant-rows.ts";
 
@@ -22,7 +24,8 @@ import { chooseManifestName, selectTenantRows } from "./tenant-rows.ts";
 type RowFilter = (row: { readonly _uuid: Uuid }) => boolean;
 
 /**
- * Exports the current configuration as a manifest, like `ovn-icctl export`. Omits unnamed and unavailable zones.
+ * Exports the current configuration as a manifest, like `ovn-icctl export`. Omits unnamed and unavailable zones,
+ * and the keys whose values are secrets by the rules of ovn-icctl-gather(8).
  *
  * With a `selector`, the manifest has a name and describes only the selected routing domains: it omits global and
  * zone options, and only refers to the HA chassis groups that other ports share.
@@ -36,6 +39,32 @@ export function exportManifest(
   selector: DomainSelector | null = null,
 ): Manifest {
   requireArguments(arguments, { deployment: DEPLOYMENT, selector: is.nullable(DOMAIN_SELECTOR) });
+  return buildExport(deployment, selector).manifest;
+}
+
+/** Like `exportManifest`, but also returns the path of each omitted secret, such as `options.api_password`. */
+export function buildExport(
+  deployment: DeploymentState,
+  selector: DomainSelector | null,
+): { readonly manifest: Manifest; readonly secrets: readonly string[] } {
+  const secrets: string[] = [];
+  const omitSecrets = (node: unknown, path: readonly string[]): unknown => {
+    if (typeof node !== "object" || node === null) return node;
+    if (Array.isArray(node)) return node.map((item, i) => omitSecrets(item, [...path, String(i)]));
+    const isMap = MAP_COLUMNS.includes(path.at(-1) ?? "");
+    const entries = Object.entries(node).flatMap(([key, value]) => {
+      if (!isMap || typeof value !== "string" || !holdsSecret(key, value))
+        return [[key, omitSecrets(value, [...path, key])]];
+      secrets.push([...path, key].join("."));
+      return [];
+    });
+    return Object.fromEntries(entries);
+  };
+  // The cast is safe because only keys of map columns are removed.
+  return { manifest: omitSecrets(exportSelection(deployment, selector), []) as Manifest, secrets };
+}
+
+function exportSelection(deployment: DeploymentState, selector: DomainSelector | null): Manifest {
   // Refuse to export if IC-NB is unavailable. The manifest would be incomplete, and `apply --prune` would
   // later delete everything that is missing from the manifest.
   if (!deployment.isAvailable("icNb"))

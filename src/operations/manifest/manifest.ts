@@ -11,6 +11,9 @@ export type KeyValue = string | number | boolean | readonly (string | number)[] 
 /** The keys that a manifest declares in a map column, such as `options`. */
 export type KeyValues = Readonly<Record<string, KeyValue>>;
 
+/** The names under which a manifest has `KeyValues`. */
+export const MAP_COLUMNS: readonly string[] = ["options", "other_config", "external_ids"];
+
 /** A transit switch and the ports that IC-NB declares on it. */
 export interface TransitSwitchManifest {
   /** Lets other manifests attach to it. Default: false. */

@@ -15,6 +15,7 @@ import {
   VENDOR_KEY,
 } from "#core/schema/keys/index";
 import { getOrCreate } from "#core/util/maps";
+import { holdsSecret } from "#core/util/secrets";
 import type { ManifestLocation } from "./location.ts";
 import { ManifestError } from "./location.ts";
 import type { KeyValue, KeyValues } from "./manifest.ts";
@@ -144,6 +145,8 @@ export function getUndrainedOptions(options: ReadonlyMap<string, string>): Map<s
  * Writes the declared keys of a row, and restores the keys that a manifest owns but no longer declares. A key
  * that already has the declared value is not written, so the manifest does not become its owner.
  *
+ * A secret is not restored, because an exported manifest omits it. It keeps its owner while that manifest lists the row.
+ *
  * @param isReleasing checks whether a manifest gives up the keys of this row that it does not declare
  * @throws PreconditionError if a key would change but belongs to another manifest, or if two declarations differ
  */
@@ -208,7 +211,9 @@ export function applyKeys(
         );
     }
     if (value === oldValue) continue;
-    if (holder === undefined) write(recordColumn, recordKey, formatRecord(owner, oldValue));
+    // A deleted or replaced secret must not remain in the record.
+    const earlierValue = holdsSecret(key, oldValue ?? "") ? undefined : oldValue;
+    if (holder === undefined) write(recordColumn, recordKey, formatRecord(owner, earlierValue));
     write(column, key, value);
   }
 
@@ -217,7 +222,10 @@ export function applyKeys(
     const [column = "", ...keyParts] = recordKey.slice(RECORD_PREFIX.length).split(":");
     const { owner: holder, earlierValue } = parseRecord(record);
     if (!isReleasing(holder) || !(row[column] instanceof Map)) continue;
-    write(column, keyParts.join(":"), earlierValue);
+    const key = keyParts.join(":");
+    const value = toMap(row[column]).get(key);
+    if (value === undefined || !holdsSecret(key, value)) write(column, key, earlierValue);
+    else if (declarations.some(({ owner }) => owner === holder)) continue;
     write(recordColumn, recordKey, undefined);
   }
 }

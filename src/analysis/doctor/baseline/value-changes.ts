@@ -6,10 +6,10 @@ import type { NbWrite } from "#analysis/fixes/nb-writes";
 import { changeElement, clearColumn, setColumn, setKey } from "#analysis/fixes/nb-writes";
 import { SCHEMAS } from "#core/model/index";
 import { groupByKeys } from "#core/util/group-by";
+import { REDACTED } from "#core/util/secrets";
 import { formatNameList } from "#core/util/summarize-names";
 import type { LoadedZone } from "#deployment/state/deployment-state";
 import { getTable } from "#deployment/state/deployment-state";
-import { REDACTED } from "#deployment/state/redact";
 
 /** A column with one value, a key of a map or a member of a set that differs between two versions of a row. */
 export interface ValueChange {
@@ -56,7 +56,7 @@ export function listValueChanges(
     return [...new Set([...before.keys(), ...after.keys()])].flatMap((key): ValueChange | [] => {
       const [from, to] = [before.get(key), after.get(key)];
       // A support bundle does not show whether a secret has changed.
-      if (from === to || from === REDACTED || to === REDACTED) return [];
+      if (from === to || [from, to].some((value) => String(value).includes(REDACTED))) return [];
       const label = kind === "map" ? `${name}:${key}` : name;
       const [oldText, newText] = [format(zones[0], from), format(zones[1], to)];
       const text = from === undefined ? newText : oldText;

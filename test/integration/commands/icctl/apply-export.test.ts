@@ -293,6 +293,36 @@ test("export omits an empty filter, and null removes a filter", async () => {
   expect(await listFilters()).toBeNull();
 });
 
+test("export omits and names secrets, and apply removes one only for null", async () => {
+  const { sandbox, apply } = await startWithApply();
+  const declare = (keys: string) => `transit_switches: { ts1: { external_ids: { ${keys} } } }`;
+  const read = () => sandbox.run("ovn-ic-nbctl", ["get", "Transit_Switch", "ts1", "external_ids"]);
+  const keys = 'api_password: hunter2, hook: "https://user:hunter3@host", wiki: "https://host"';
+  expect(await apply(`${declare(keys)}\noptions: { token: hunter4 }`, "--yes")).toMatchObject({ status: 0 });
+  const { stdout, stderr, status } = await runOvnIc(sandbox, "export");
+  expect(status).toBe(0);
+  expect(stdout + stderr).not.toContain("hunter");
+  expect(stdout).toContain("wiki: https://host");
+  expect(stderr.match(/\w+(\.\w+)+/g)).toEqual([
+    "options.token",
+    "transit_switches.ts1.external_ids.api_password",
+    "transit_switches.ts1.external_ids.hook",
+  ]);
+  expect(await apply(stdout.replace("version: 1\n", ""), "--prune", "--dry-run")).toMatchObject({
+    status: 0,
+  });
+
+  expect(await apply(declare("api_password: null"), "--yes")).toMatchObject({ status: 0 });
+  expect(await read()).toContain("hunter3");
+  expect(await read()).not.toMatch(/hunter2|wiki/);
+  // An offboarded manifest gives up the secret, so that its name owns nothing.
+  expect(await apply("", "--prune", "--yes")).toMatchObject({ status: 0 });
+  expect(await read()).toBe('{hook="https://user:hunter3@host"}\n');
+  expect(await sandbox.run("ovn-ic-nbctl", ["list", "IC_NB_Global"])).not.toContain("ovn-ic-apply");
+  expect(await apply(declare("hook: null"), "--yes")).toMatchObject({ status: 0 });
+  expect(await read()).not.toContain("hunter3");
+});
+
 test("apply --prune keeps a transit switch that is in use when IC-SB has lost its ports", async () => {
   const { sandbox, az1, az2, apply } = await startWithApply();
   expect(await apply("transit_switches: { ts2: }", "--yes")).toMatchObject({ status: 0 });

@@ -6,7 +6,7 @@ import {
   restoreReferences,
 } from "#analysis/doctor/baseline/value-changes";
 import { DeploymentState, getTable } from "#deployment/state/deployment-state";
-import { REDACTED } from "#deployment/state/redact";
+import { REDACTED } from "#core/util/secrets";
 import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 import { nbUuid } from "./cases/mutations.ts";
 

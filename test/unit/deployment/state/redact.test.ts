@@ -2,9 +2,9 @@ import { expect, test } from "vitest";
 import { hasRedactedValues, redactBundle } from "#deployment/state/redact";
 import { buildDeploymentDumps } from "./dump-fixtures.ts";
 
-function redactOption(key: string) {
+function redactOption(key: string, value = "hunter2") {
   const dumps = buildDeploymentDumps();
-  const icSb = { ...dumps.icSb, tables: { Encap: [{ options: ["map", [[key, "hunter2"]]] }] } };
+  const icSb = { ...dumps.icSb, tables: { Encap: [{ options: ["map", [[key, value]]] }] } };
   return redactBundle({ dumps: { ...dumps, icSb }, reports: new Map() }).dumps.icSb;
 }
 
@@ -27,6 +27,24 @@ test.each(["requested-tnl-key", "tunnel_key", "ic-route-adv", "bypass", "monkey"
   (key) => {
     expect(JSON.stringify(redactOption(key))).toContain("hunter2");
     expect(hasRedactedValues(redactOption(key))).toBe(false);
+  },
+);
+
+test.each([
+  ["https://user:hunter2@host/path", "https://user:<redacted>@host/path"],
+  ["redis://:hun/t@er2@host", "redis://:<redacted>@host"],
+  ["https://me@example.org:1234@host", "https://me@example.org:<redacted>@host"],
+  ["amqp://a:b@one,amqp://c:d@two", "amqp://a:<redacted>@one,amqp://c:<redacted>@two"],
+  ["https://host/?id=1&api_key=hunter2#top", "https://host/?id=1&api_key=<redacted>#top"],
+])("redacts only the secret in %s", (url, redacted) => {
+  expect(JSON.stringify(redactOption("hook", url))).toContain(`"${redacted}"`);
+  expect(hasRedactedValues(redactOption("hook", url))).toBe(true);
+});
+
+test.each(["ssh://git@host:22/repo", "https://host:8443/@me", "http://[fd00::1]/@me", "ssl:host:6645"])(
+  "keeps %s",
+  (url) => {
+    expect(hasRedactedValues(redactOption("hook", url))).toBe(false);
   },
 );
 

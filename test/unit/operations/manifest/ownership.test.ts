@@ -35,10 +35,10 @@ function createZone(options: Record<string, string> = {}) {
 
 test.each<[string, Record<string, string>, KeyValues, Record<string, string>]>([
   ["was not set", {}, { "a:b": ["x", 1] }, { "a:b": "x,1" }],
-  ["had another value", { key: "a=b" }, { key: true }, { key: "true" }],
-  ["was empty", { key: "" }, { key: "new" }, { key: "new" }],
-  ["had the same value", { key: "same" }, { key: "same" }, { key: "same" }],
-  ["was deleted with null", { key: "old" }, { key: null }, {}],
+  ["had another value", { label: "a=b" }, { label: true }, { label: "true" }],
+  ["was empty", { label: "" }, { label: "new" }, { label: "new" }],
+  ["had the same value", { label: "same" }, { label: "same" }, { label: "same" }],
+  ["was deleted with null", { label: "old" }, { label: null }, {}],
 ])("removing a key from the manifest restores a key that %s", async (_, before, options, after) => {
   const { nb, apply, listOptions } = createZone(before);
   await apply({ options });
@@ -61,13 +61,13 @@ test("a manifest can repeat another manifest's key, but cannot change or remove 
 });
 
 test("a key that moves between manifests that are applied together keeps its earlier value", async () => {
-  const { apply, applyAll, listOptions } = createZone({ key: "original" });
-  await apply({ options: { key: "a" } }, "first");
-  await applyAll({ second: { options: { key: "b" } }, first: {} });
+  const { apply, applyAll, listOptions } = createZone({ label: "original" });
+  await apply({ options: { label: "a" } }, "first");
+  await applyAll({ second: { options: { label: "b" } }, first: {} });
   expect((await apply({}, "first")).changes).toEqual([]);
-  expect(listOptions("NB_Global")).toEqual({ key: "b" });
+  expect(listOptions("NB_Global")).toEqual({ label: "b" });
   await apply({}, "second");
-  expect(listOptions("NB_Global")).toEqual({ key: "original" });
+  expect(listOptions("NB_Global")).toEqual({ label: "original" });
 });
 
 test("manifests that are applied together cannot give a key different values", async () => {
@@ -156,10 +156,10 @@ test("a key that two manifests list stays with its owner", async () => {
 });
 
 test("a key that is changed twice gets its original value back", async () => {
-  const { apply, listOptions } = createZone({ key: "original" });
-  for (const key of ["a", "b"]) await apply({ options: { key } });
+  const { apply, listOptions } = createZone({ label: "original" });
+  for (const label of ["a", "b"]) await apply({ options: { label } });
   await apply({});
-  expect(listOptions("NB_Global")).toEqual({ key: "original" });
+  expect(listOptions("NB_Global")).toEqual({ label: "original" });
 });
 
 test("a drain delays no option except the zone's ic-route-adv", async () => {

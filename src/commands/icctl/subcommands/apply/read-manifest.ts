@@ -3,10 +3,8 @@ import { join } from "node:path";
 import { isMap, isNode, isScalar, LineCounter, parseDocument, visit } from "yaml";
 import { createReadError, readInputFile, readStandardInput } from "#commands/icctl/files/files";
 import { CommandError } from "#commands/shared/index";
-import { getManifestName } from "#operations/manifest/manifest";
+import { getManifestName, MAP_COLUMNS } from "#operations/manifest/manifest";
 import { parseManifest } from "#operations/manifest/parse-manifest";
-
-const MAP_COLUMNS = ["options", "other_config", "external_ids"];
 
 /** Reads files and directories, and returns the manifests with the options that depend on their source. */
 export async function readManifests(paths: readonly string[]) {

@@ -11,7 +11,7 @@ import { needInterconnection } from "#deployment/reader/index";
 import { markIgnoredZones } from "#deployment/scope/ignored-zones";
 import { listSelectedDomains } from "#deployment/scope/select-domains";
 import { listPeerZones } from "#deployment/state/deployment-state";
-import { exportManifest } from "#operations/manifest/export";
+import { buildExport } from "#operations/manifest/export";
 
 interface ExportOptions extends DeploymentOptions {
   readonly json?: boolean;
@@ -28,12 +28,17 @@ async function runExport(options: ExportOptions): Promise<number> {
   // A tenant's manifest depends on which rows other tenants share, so all routing domains are read.
   const deployment = await readSelected(options, needInterconnection(toDomainSelector(options)));
   const selector = toDomainSelector(options);
-  const manifest = exportManifest(deployment, selector);
+  const { manifest, secrets } = buildExport(deployment, selector);
   if (options.json === true) writeEscaped(1, `${JSON.stringify(manifest, null, 2)}\n`);
   else {
     const { toYaml } = await import("./format.ts");
     writeEscaped(1, toYaml(manifest));
   }
+  for (const path of secrets)
+    writeEscaped(
+      2,
+      `ovn-icctl export: the manifest omits the secret ${toPrintable(path)}; apply keeps its value\n`,
+    );
   const { zones, dumps } =
     selector === null ? deployment : markIgnoredZones(deployment, listSelectedDomains(deployment, selector));
   const peers = listPeerZones(deployment);
