@@ -571,7 +571,17 @@ itReports("IC0511", [
   ],
   ["an option that is false", combine(runOldOvn, setZoneOptions(1, { "ic-strict": "False" }))],
 ]);
+itReports("IC0501", [
+  [
+    "a space before a comma",
+    setZoneOptions(1, { "ic-encap-filter": "9.0.0.0/8 ,10.0.0.0/8" }),
+    '"9.0.0.0/8 "',
+  ],
+  ["a space after a comma", setZoneOptions(1, { "ic-encap-filter": "9.0.0.0/8, 10.0.0.0/8" })],
+]);
 itReports("IC0506", [
+  ["zones without a comma", setZoneOptions(1, { "ic-svc-monitor-deny": "az2 az3" }), '"az2 az3"'],
+  ["zones with a comma and a space", setZoneOptions(1, { "ic-svc-monitor-deny": "az2, az3" })],
   [
     "a misspelled option",
     setZoneOptions(1, { "ic-route-lern": "true" }),

@@ -7,6 +7,8 @@ import {
 } from "#analysis/doctor/facts/filters/prefix-filters";
 import { defineCheck } from "#analysis/doctor/model/check";
 import { findRejectedRoute } from "#analysis/doctor/reporting/report-rejected-routes";
+import { getZoneFilter } from "#core/model/index";
+import { ENCAP_FILTER_OPTION } from "#core/schema/keys/index";
 
 export const filterEntryInvalid = defineCheck({
   code: "IC0501",
@@ -18,7 +20,8 @@ export const filterEntryInvalid = defineCheck({
   requires: "inferred-ic",
   inChange: { validation: "invalid-input" },
   *findIn({ name, view }, dryRun) {
-    for (const filter of listFilters(view, [...ALLOW_LIST_OPTIONS, ...DENY_LIST_OPTIONS])) {
+    const routeFilters = listFilters(view, [...ALLOW_LIST_OPTIONS, ...DENY_LIST_OPTIONS]);
+    for (const filter of [...routeFilters, getZoneFilter(view, ENCAP_FILTER_OPTION)]) {
       const { invalid, prefixes } = filter.list;
       const blocksAll =
         prefixes.length === 0 && ALLOW_LIST_OPTIONS.some((option) => option.name === filter.option);

@@ -4,7 +4,13 @@ import { inspectRouteFixes, setOptionFix } from "#analysis/fixes/fixes";
 import type { Diagnostic, RowRef } from "#core/model/index";
 import { toRowRef } from "#core/model/index";
 import { isNewerThanTable } from "#core/model/releases/releases";
-import { FILTER_TAG_OPTION, IC_OPTIONS, ROUTE_TAG_OPTION, TAG_RULES_OPTION } from "#core/schema/keys/index";
+import {
+  DENY_MONITORS_OPTION,
+  FILTER_TAG_OPTION,
+  IC_OPTIONS,
+  ROUTE_TAG_OPTION,
+  TAG_RULES_OPTION,
+} from "#core/schema/keys/index";
 import { findClosestMatch } from "#core/util/nearest";
 import type { LoadedZone } from "#deployment/state/deployment-state";
 import { listOptionRows } from "#deployment/state/ignored-options";
@@ -31,7 +37,8 @@ export const optionInvalid = defineCheck({
         const found =
           checkName(zone, subject, option, value) ??
           checkBoolean(zone, subject, option, value) ??
-          checkTags(zone, subject, option, value);
+          checkTags(zone, subject, option, value) ??
+          checkDeniedZones(zone, subject, option, value);
         if (found !== null)
           yield { zone: zone.name, rows: [subject], key: [subject, `${option}=${value}`], ...found };
       }
@@ -78,6 +85,26 @@ function checkTags(zone: LoadedZone, subject: RowRef, option: string, value: str
   const expected = isList ? "allow:TAG,... or block:TAG,..." : "one tag";
   return {
     text: `${option}=${JSON.stringify(value)} on ${subject.table} ${subject.name} names the tag ${JSON.stringify(tag)}; expected ${expected} without spaces`,
+    fix: inspectRouteFixes(zone.name, subject),
+  };
+}
+
+/** Reports zones that are separated by spaces. The controller ignores only the spaces around a comma. */
+function checkDeniedZones(
+  zone: LoadedZone,
+  subject: RowRef,
+  option: string,
+  value: string,
+): OptionFinding | null {
+  if (option !== DENY_MONITORS_OPTION.name) return null;
+  const known = [...zone.view.icSb.Availability_Zone].map(({ name }) => name);
+  const name = value
+    .split(",")
+    .map((entry) => entry.trim())
+    .find((entry) => /\s/.test(entry) && !known.includes(entry));
+  if (name === undefined) return null;
+  return {
+    text: `${option}=${JSON.stringify(value)} on ${subject.table} names the unknown zone ${JSON.stringify(name)}; expected comma-separated zones`,
     fix: inspectRouteFixes(zone.name, subject),
   };
 }
