@@ -7,8 +7,9 @@
  * - The route filters start to let a router learn the routes of another tenant.
  * - The private switches of different tenants become linked, for example by a router that is on both.
  * - A port starts to learn every route tag on a switch whose tenants are defined by tags.
+ * - A port starts to learn from two routers that filters keep apart.
  *
- * The last two count even if no packet or route is affected, because the tenants may have no networks yet, or
+ * The last three count even if no packet or route is affected, because the tenants may have no networks yet, or
  * may be in zones that were not read.
  */
 
@@ -19,6 +20,7 @@ import { WITHDRAWN_KEY } from "#core/schema/keys/index";
 import { groupByKeys } from "#core/util/group-by";
 import { compareNatural } from "#core/util/natural-order";
 import type { Hint, Problem } from "#core/util/problem";
+import { summarizeNames } from "#core/util/summarize-names";
 import { hasTransit } from "#deployment/domains/domain-rows";
 import type { RouterMember, RoutingDomain, RoutingDomainMember } from "#deployment/domains/routing-domains";
 import {
@@ -37,7 +39,7 @@ import {
 import { findConnectedRouterPort, findZoneByUuid } from "#deployment/ports/resolved-ports";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { withMemoization } from "#deployment/state/deployment-state";
-import { listPermittedPairs } from "./permitted-pairs.ts";
+import { findOpenPorts, listPermittedPairs } from "./permitted-pairs.ts";
 import { divideAtHubs, isIntendedPair, listRouterOwners, listRouterTags } from "./router-tenancy.ts";
 import { JOIN_DOMAINS_WAIVER } from "./waivers.ts";
 
@@ -58,8 +60,9 @@ export interface DomainJoin {
    * - `private-switches`: routers of different private transit switches reach each other, or are linked
    * - `filter`: a route filter kept apart two routers that have different owners or route tags
    * - `tags`: a port learns every tag of a switch whose tenants are defined by tags
+   * - `open-port`: a port learns from two routers that filters keep apart in both directions
    */
-  readonly kind: "private-switches" | "filter" | "tags";
+  readonly kind: "private-switches" | "filter" | "tags" | "open-port";
   /** At least two domains for `private-switches`, and otherwise none. */
   readonly domains: readonly JoinedDomain[];
   /** For example, `joins the routing domains of ts-a (az1, az2) and ts-b (az1, az2)`. */
@@ -96,27 +99,46 @@ export function findDomainJoins(
   // If a pair of routers has been traced, use that result instead of judging the pair by its filters. Only a
   // trace recognizes a repair, or a path that existed before the change.
   const getKey = ({ from, to }: RouterPair) => joinKey(from.zone, from.uuid, to.zone, to.uuid);
-  const routedKeys = new Set(routed.map(getKey));
-  const listPermitted = () =>
-    [...after.ic.icNb.Transit_Switch]
-      .flatMap(({ name }) => listPermittedPairs(before, after, name))
-      .filter((pair) => isOpened(pair) && !routedKeys.has(getKey(pair)));
+  const routedByKey = new Map(routed.map((pair) => [getKey(pair), pair]));
   // Without memoization, a port's filters would be parsed again for every other port of its switch.
-  const permitted = withMemoization(before, () => withMemoization(after, listPermitted));
+  const searchSwitches = <T>(find: (before: DeploymentState, after: DeploymentState, name: string) => T[]) =>
+    withMemoization(before, () =>
+      withMemoization(after, () =>
+        [...after.ic.icNb.Transit_Switch].flatMap(({ name }) => find(before, after, name)),
+      ),
+    );
+  const permitted = searchSwitches(listPermittedPairs).filter(
+    (pair) => isOpened(pair) && !routedByKey.has(getKey(pair)),
+  );
   const isIntended = (pair: RouterPair) => isIntendedPair(after, [pair.from, pair.to], () => pair.networks);
   const links = findLinkedTenants(before, after, routed)
     .map((domains) => describeLink(before, domains))
     .filter(({ causes }) => !opened.some(causes) || !opened.filter(causes).every(isIntended));
   const configured = [...links, ...findOpenTagPorts(before, after, recovering)];
+  const joinedKeys = new Set<string>();
+  const isExplained = (pair: RouterPair) => configured.some(({ causes }) => causes(pair));
   const traced = [...opened, ...permitted]
-    .filter((pair) => !configured.some(({ causes }) => causes(pair)))
+    .filter((pair) => !isExplained(pair))
     .flatMap((pair) => {
       const join = findSeparateSwitches(before, after, pair) ?? findSeparateTenants(before, after, pair);
       if (join === null || isIntended(pair)) return [];
       const barrier = pair.findBarrier();
-      return barrier === "filter" || (barrier === "other" && join.kind === "private-switches") ? join : [];
+      if (barrier === "fault" || (barrier === "other" && join.kind !== "private-switches")) return [];
+      joinedKeys.add(getKey(pair));
+      return join;
     });
-  const joins = [configured.map(({ join }) => join), traced].flatMap((own) =>
+  // A pair that another join covers needs no second waiver.
+  const needsWaiver = (pair: RouterPair) =>
+    isOpened(pair) &&
+    !joinedKeys.has(getKey(pair)) &&
+    !isExplained(pair) &&
+    !isIntended(pair) &&
+    pair.findBarrier() !== "fault";
+  const openPorts = searchSwitches(findOpenPorts).flatMap((port) => {
+    const pairs = port.pairs.map((pair) => routedByKey.get(getKey(pair)) ?? pair).filter(needsWaiver);
+    return pairs.length === 0 ? [] : describeOpenPort({ ...port, pairs });
+  });
+  const joins = [configured.map(({ join }) => join), traced, openPorts].flatMap((own) =>
     own.toSorted((a, b) => compareNatural(a.text, b.text)),
   );
   return [...new Map(joins.map((join) => [join.waiver, join])).values()];
@@ -136,6 +158,13 @@ const ALTERNATIVES: Readonly<Record<DomainJoin["kind"], Hint>> = {
       "to keep tenants apart, select the port's own tag with ",
       { option: "learnTags" },
       " or ic-route-learn-tag-rules",
+    ],
+  },
+  "open-port": {
+    parts: [
+      "to keep tenants apart, select the services with ",
+      { option: "learn" },
+      " or ic-route-filter-learn",
     ],
   },
 };
@@ -243,6 +272,22 @@ function listOpenedTags(
   return learned
     .filter((tag) => old === undefined || !learnsTag(old, tag))
     .filter((tag) => !portsByTenant.get(tag)?.some(isIntended));
+}
+
+function describeOpenPort({
+  zone,
+  name,
+  transit,
+  pairs,
+}: ReturnType<typeof findOpenPorts>[number]): DomainJoin {
+  const labels = [...new Set(pairs.map(({ to }) => to.label))].sort(compareNatural);
+  const routers = summarizeNames("router", labels).join();
+  return {
+    kind: "open-port",
+    domains: [],
+    text: `lets port ${name} in ${zone} learn the routes of ${routers}, which filters keep apart from other tenants on ${transit}`,
+    waiver: formatIdentity(JOIN_DOMAINS_WAIVER, [zone, `port=${name}`]),
+  };
 }
 
 /** Returns a join if both routers have private switches, and none in common. */

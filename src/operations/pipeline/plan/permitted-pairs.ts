@@ -6,36 +6,83 @@ import { memoizeByIdentity } from "#core/model/index";
 import type { Prefix } from "#core/net/prefix";
 import { PRIVATE_NETWORKS } from "#core/net/prefix";
 import { parsePrefixList } from "#core/net/prefix-list";
-import { DENY_LEARN_OPTION, FILTER_ADVERTISE_OPTION, ROUTE_TAG_OPTION } from "#core/schema/keys/index";
+import {
+  CREATOR_KEY,
+  DENY_LEARN_OPTION,
+  FILTER_ADVERTISE_OPTION,
+  ROUTE_TAG_OPTION,
+} from "#core/schema/keys/index";
 import { getDenyListOption, listAdvertisablePrefixes, passesPrefixRules } from "#core/sync/reconcilers/index";
+import { divideRoutingDomains } from "#deployment/domains/routing-domains";
 import { findTagTenants, learnsTag } from "#deployment/domains/tag-tenants";
 import { isHub } from "#deployment/domains/tenant-transits";
 import { resolveRegisteredPort } from "#deployment/ports/resolved-ports";
 import type { DeploymentState } from "#deployment/state/deployment-state";
+import { listRouterOwners } from "./router-tenancy.ts";
 
 type RoutePort = NonNullable<ReturnType<typeof resolvePort>>;
 
 /** Lists the pairs in which the filters and tag rules start to let `from` learn routes of `to` on a transit switch. */
 export function listPermittedPairs(before: DeploymentState, after: DeploymentState, transit: string) {
-  const ports = after.ic.icSbIndexes.portBySwitch.find(transit).flatMap(({ logical_port: name }) => {
-    const [old, now] = [before, after].map((state) => resolvePort(state, transit, name));
-    // Skip a new port unless the switch is marked as shared. On any other switch, `findLinkedTenants` checks
-    // the new port regardless of its filters.
-    return now && (old || isHub(after, transit)) ? { old, now } : [];
-  });
+  // Skip a new port unless the switch is marked as shared. On any other switch, `findLinkedTenants` checks
+  // the new port regardless of its filters.
+  const ports = listPorts(before, after, transit).filter(({ old }) => old || isHub(after, transit));
   const changed = ports.filter(({ old, now }) => old?.filters !== now.filters);
   return ports.flatMap((a) =>
     (changed.includes(a) ? ports : changed).flatMap((b): RouterPair | [] => {
-      const [from, to, own] = [a.now.id, b.now.id, listPrefixes(b.now)];
+      const own = listPrefixes(b.now);
       const isOpened = (prefixes: readonly Prefix[]) =>
         permits(a.now, b.now, prefixes) && !permits(a.old, b.old, [...own, ...prefixes]);
       // Test the prefixes of `to`, and also the private address ranges, which stand for networks that it may
       // get later. An allow list that accepts only a part of such a range is assumed to select a service.
       if (a === b || ![own, PRIVATE_NETWORKS].some(isOpened)) return [];
-      const findBarrier = () => (a.old && b.old ? "filter" : "other");
-      return { from, to, networks: [], isDelivered: false, wasDelivered: false, findBarrier };
+      return createPair(a.now, b.now, a.old && b.old ? "filter" : "other");
     }),
   );
+}
+
+/**
+ * Finds the new or changed ports of a transit switch that learn from two routers which filters keep apart in both
+ * directions. Such routers are different tenants, even if they have no owners, tags or private switches.
+ *
+ * @returns for each port, its pairs with those of the routers from which it did not learn before
+ */
+export function findOpenPorts(before: DeploymentState, after: DeploymentState, transit: string) {
+  const ports = listPorts(before, after, transit);
+  // The filters of a peer are not visible, so its routers are not known to be kept apart.
+  const readable = ports.flatMap(({ now }) => (now.local ? now : []));
+  const owner = CREATOR_KEY.get(after.ic.icNbIndexes.transitSwitchByName.get(transit));
+  const isService = ({ id }: RoutePort) => owner !== undefined && listRouterOwners(after, id).includes(owner);
+  const divide = memoizeByIdentity((state: DeploymentState) =>
+    divideRoutingDomains(state, (name) => name === transit || isHub(state, name)),
+  );
+  const areLinked = (a: RoutePort, b: RoutePort) => divide(after)(a.id) === divide(after)(b.id);
+  const listSeparated = memoizeByIdentity((a: RoutePort) =>
+    readable.filter((b) => a !== b && !learnsFrom(a, b) && !learnsFrom(b, a) && !areLinked(a, b)),
+  );
+  return ports.flatMap(({ name, old, now }) => {
+    if (old?.filters === now.filters || isService(now)) return [];
+    const sources = new Set(
+      readable.filter((port) => port !== now && learnsFrom(now, port) && !isService(port)),
+    );
+    const pairs = [...sources]
+      .filter((port) => !learnsFrom(old, port) && listSeparated(port).some((other) => sources.has(other)))
+      .filter((port) => !areLinked(now, port))
+      .map((port) => createPair(now, port, old ? "filter" : "other"));
+    return pairs.length === 0 ? [] : { zone: now.id.zone, name, transit, pairs };
+  });
+}
+
+function createPair({ id: from }: RoutePort, { id: to }: RoutePort, barrier: "filter" | "other"): RouterPair {
+  return { from, to, networks: [], isDelivered: false, wasDelivered: false, findBarrier: () => barrier };
+}
+
+/** Lists the router ports of a transit switch after a change. `old` is undefined for a new port. */
+function listPorts(before: DeploymentState, after: DeploymentState, transit: string) {
+  return after.ic.icSbIndexes.portBySwitch.find(transit).flatMap(({ logical_port: name }) => {
+    const [old, now] = [before, after].map((state) => resolvePort(state, transit, name));
+    return now ? { name, old, now } : [];
+  });
 }
 
 /** Resolves a router's port on a transit switch. `local` is undefined if its zone was not read. */
@@ -72,7 +119,15 @@ const listPrefixes = memoizeByIdentity(({ local }: RoutePort) => {
 function permits(from: RoutePort | undefined, to: RoutePort | undefined, prefixes: readonly Prefix[]) {
   const learner = from?.local;
   if (!learner || !to || !learnsTag(learner.port.routerPort, to.tag)) return false;
-  return prefixes
-    .filter((prefix) => passesPrefixRules("learn", { ...learner, prefix }))
-    .some((prefix) => !to.local || passesPrefixRules("adv", { ...to.local, prefix }));
+  return prefixes.some(
+    (prefix) =>
+      passesPrefixRules("learn", { ...learner, prefix }) &&
+      (!to.local || passesPrefixRules("adv", { ...to.local, prefix })),
+  );
+}
+
+/** Checks whether `from` may learn a prefix of `to`. The private ranges stand for the networks of an empty router. */
+function learnsFrom(from: RoutePort | undefined, to: RoutePort): boolean {
+  const own = listPrefixes(to);
+  return permits(from, to, own.length > 0 ? own : PRIVATE_NETWORKS);
 }

@@ -199,7 +199,11 @@ const addNetwork = (name: Name) => attach(name).slice(0, 1);
 const LINK = connect("red", "ts-green", "169.254.2.11/24");
 const GREEN_SILENT = setZoneOption("green", "ic-route-adv", "false");
 
-test.each<[string, Step[], Step[], { joins: string[]; pairs?: string[] }]>([
+const OPEN_GRAY = "az1/port=ts-hub-gray";
+
+type Case = [string, Step[], Step[], { joins: string[]; pairs?: string[] }];
+
+test.each<Case>([
   [
     "removing the filters of two owners in one zone",
     [SERVICE, RED, BLUE],
@@ -250,6 +254,93 @@ test.each<[string, Step[], Step[], { joins: string[]; pairs?: string[] }]>([
     [attach("red", {}, "red"), attach("green", {}, "green")],
     [attach("blue", {}, "blue")],
     { joins: [], pairs: ["az1/blue <> az1/red", "az1/blue <> az2/green"] },
+  ],
+  ...(
+    [
+      ["without a filter", attach("gray", {}, "gray"), [OPEN_GRAY]],
+      ["without an owner or a filter", attach("gray"), [OPEN_GRAY]],
+      ["without networks or a filter", attachEmpty("gray"), [OPEN_GRAY]],
+      ["whose filter admits both", attach("gray", { [FILTER]: "10.0.0.0/8" }), [OPEN_GRAY]],
+      [
+        "with an assertion for one of them",
+        [...attach("gray"), requirePath("az1/gray", "az1/red")],
+        [OPEN_GRAY],
+      ],
+      ["with a filter for the service", attach("gray", ONLY_SERVICE, "gray"), []],
+      ["whose filter admits one of them", attach("gray", { [FILTER]: "10.11.0.0/24,10.99.0.0/24" }), []],
+      ["that denies both", attach("gray", { "ic-route-deny-learn": "10.11.0.0/24,10.33.0.0/24" }), []],
+      ["of the hub's manifest", attach("gray", {}, "hub"), []],
+    ] satisfies [string, Step, string[]][]
+  ).map(
+    ([title, change, joins]): Case => [
+      `next to two separated tenants, attaching a router ${title}`,
+      [SERVICE, RED, GREEN],
+      [change],
+      { joins },
+    ],
+  ),
+  [
+    "attaching a router next to tenants that deny each other",
+    [
+      attach("red", { "ic-route-deny-learn": "10.33.0.0/24" }),
+      attach("green", { "ic-route-deny-learn": "10.11.0.0/24" }),
+    ],
+    [attach("gray")],
+    { joins: [OPEN_GRAY] },
+  ],
+  [
+    "attaching a router next to a filter in one direction",
+    [RED, attach("green")],
+    [attach("gray")],
+    { joins: [] },
+  ],
+  ["attaching a hub's second tenant without a filter", [SERVICE, RED], [attach("gray")], { joins: [] }],
+  [
+    "attaching a router next to two routers of one tenant",
+    [addSwitch("ts-red"), RED, GREEN, attachPrivate("red", "ts-red"), attachPrivate("green", "ts-red")],
+    [attach("gray")],
+    { joins: [] },
+  ],
+  ["attaching a tenant next to a router without a filter", [attach("gray"), RED], [GREEN], { joins: [] }],
+  [
+    "removing the filter of a router without an owner",
+    [RED, GREEN, attach("gray", ONLY_SERVICE)],
+    [setOptions("gray")],
+    { joins: [OPEN_GRAY] },
+  ],
+  [
+    "changing another option of a router without a filter",
+    [RED, GREEN, attach("gray")],
+    [setOptions("gray", { "ic-route-deny-adv": "10.9.0.0/16" })],
+    { joins: [] },
+  ],
+  [
+    "repairing the port of a router without a filter",
+    [RED, GREEN, attach("gray"), setEnabled("gray", false)],
+    [setEnabled("gray", true)],
+    { joins: [] },
+  ],
+  [
+    "undraining a router without a filter",
+    [RED, GREEN, attach("gray"), drain("green")],
+    [drain("green", true)],
+    { joins: [] },
+  ],
+  [
+    "attaching a router without a filter to a hub that is not marked as shared",
+    [
+      addSwitch("ts-plain"),
+      connect("red", "ts-plain", "169.254.1.11/24", ONLY_SERVICE),
+      connect("green", "ts-plain", "169.254.1.33/24", ONLY_SERVICE),
+    ],
+    [attachPrivate("gray", "ts-plain")],
+    { joins: ["az1/port=ts-plain-gray"] },
+  ],
+  [
+    "attaching a router without a filter during a drain",
+    [RED, GREEN, drain("red"), drain("green")],
+    [attach("gray")],
+    { joins: [OPEN_GRAY] },
   ],
   [
     "admitting the router of the hub's manifest",
