@@ -14,6 +14,7 @@ import { executeChange } from "./execute-change.ts";
 import { matchesApprovedPlan } from "./plan/approved-plan.ts";
 import type { ChangePlan, ChangeRequest } from "./plan/change.ts";
 import { readChangeScope } from "./plan/change-scope.ts";
+import { findCronInterruptions } from "./plan/cron-interruptions.ts";
 import { listDetachments, planLeftoverRouteRemoval } from "./plan/leftover-routes.ts";
 import { planChange } from "./plan/plan-change.ts";
 import { ComponentProbe, describeFault, isBlockingFault } from "./plan/probe-components.ts";
@@ -208,9 +209,11 @@ async function preparePlan(
     request,
     await probe.findFaults(components),
   );
+  const interruptions = await findCronInterruptions(deployment, scope ?? null, simulated, request, faults);
   const refusals = [
     ...simulated.errors,
     ...risks.errors,
+    ...interruptions.errors,
     ...faults.filter(isBlockingFault).map(describeFault),
   ];
   const errors = refusals.filter((error) => !isWaived(error, allow));
@@ -221,6 +224,7 @@ async function preparePlan(
     ...(steps.length === 0 ? [] : listUnusedWaivers(refusals, allow)),
     ...simulated.warnings,
     ...risks.warnings,
+    ...interruptions.warnings,
     ...faults.filter((fault) => !isBlockingFault(fault)).map(describeFault),
   ];
   const { domainJoins, connections, impact, paths, predictedFailure, unknownZones } = simulated;

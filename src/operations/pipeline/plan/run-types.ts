@@ -147,7 +147,7 @@ export interface ChangeOptions<Plan extends PreparedPlan = EditPlan> {
    * - a `DomainJoin.waiver`, or `join-domains` for all joins: the plan may connect tenants, which `force` does not allow
    * - `replace-manifest=NAME`: this manifest may prune its objects although it lists only other objects
    * - `unreachable-zone=NAME`: the plan may affect this zone although it cannot be read
-   * - `cron-zone=NAME`: the plan may move a working port although this zone runs from cron
+   * - `cron-zone=NAME`: the plan may interrupt working traffic until this zone's next run from cron
    */
   readonly allow?: readonly string[] | undefined;
   /** Returns the plan without writing. Default: false. The value `undefined` is an error. */

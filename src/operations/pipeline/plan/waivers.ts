@@ -21,7 +21,7 @@ export function getZoneWaiver(zone: string): string {
   return ZONE_PREFIX + zone;
 }
 
-/** Returns the reason that lets a working port move although a zone runs from cron. */
+/** Returns the reason that lets a change interrupt traffic until the next run of a zone that runs from cron. */
 export function getCronWaiver(zone: string): string {
   return `cron-zone=${zone}`;
 }

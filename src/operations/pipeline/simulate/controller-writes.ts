@@ -5,10 +5,12 @@
 
 import type { ZoneDryRuns } from "#analysis/doctor/index";
 import { joinKey, normalizeRouteName, SCHEMAS } from "#core/model/index";
+import { CONTROLLER_MODE_KEY } from "#core/schema/keys/index";
 import type { ForwardingDiff, ForwardingState } from "#core/sync/impact/forwarding-state";
 import type { RowDescription } from "#core/sync/plan/index";
+import { groupByKeys } from "#core/util/group-by";
 import type { Problem } from "#core/util/problem";
-import { isUnusedTransitSwitch } from "#deployment/ports/resolved-ports";
+import { isUnusedTransitSwitch, listAttachedZones } from "#deployment/ports/resolved-ports";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { ControllerWrites } from "./simulated-deployment.ts";
 
@@ -42,16 +44,21 @@ export function subtractWrites(writes: ControllerWrites, unchanged: ControllerWr
 
 /**
  * Omits the copies of remote ports in the zones that have no port on their transit switch. No traffic uses these
- * copies, so a fault in such a zone must not delay a change.
+ * copies, so a fault in such a zone must not delay a change. Neither must the next run of a zone that runs from cron,
+ * so its copy of the switch itself is omitted too.
  *
  * @param after the state when the controllers have done the work
  */
 export function omitUnusedCopies(after: DeploymentState, { diff, writes }: ControllerWork): ControllerWork {
+  const isBystander = createBystanderTest(after, diff);
+  const isUnused = (zone: string, transit: string) =>
+    isUnusedTransitSwitch(after, zone, transit) || isBystander(zone, transit);
   const select = (entries: ForwardingState) =>
     new Map(
-      [...entries].filter(
-        ([, { kind, zone, transitSwitch = "" }]) =>
-          kind !== "remote-port" || !isUnusedTransitSwitch(after, zone, transitSwitch),
+      [...entries].filter(([, { kind, zone, name, transitSwitch = "" }]) =>
+        kind === "switch"
+          ? !isBystander(zone, name)
+          : kind !== "remote-port" || !isUnused(zone, transitSwitch),
       ),
     );
   const removedPorts = new Map(
@@ -60,15 +67,39 @@ export function omitUnusedCopies(after: DeploymentState, { diff, writes }: Contr
     ),
   );
   const isUnusedCopy = ({ zone, row }: ControllerWrite) => {
+    if (row.table === "Logical_Switch" || row.table === "Datapath_Binding")
+      return isBystander(zone, row.name);
     if (!isZoneRow(row) || (row.table !== "Logical_Switch_Port" && row.table !== "Port_Binding"))
       return false;
     const transit =
       after.ic.icSbIndexes.portByName.get(row.name)?.transit_switch ?? removedPorts.get(row.name);
-    return transit !== undefined && isUnusedTransitSwitch(after, zone, transit);
+    return transit !== undefined && isUnused(zone, transit);
   };
   return {
     diff: { added: select(diff.added), removed: select(diff.removed) },
     writes: writes.filter((write) => !isUnusedCopy(write)),
+  };
+}
+
+/**
+ * Returns a function that checks whether a zone runs from cron, and has no port on a transit switch before or after a
+ * change. It returns false if no other zone would be left to show that the change has taken effect.
+ */
+function createBystanderTest(after: DeploymentState, { removed }: ForwardingDiff) {
+  const zones = [...after.loadedZones.values()];
+  const cronZones = zones.flatMap(({ name, view }) =>
+    CONTROLLER_MODE_KEY.get(view.nb.NB_Global.first()) === "cron" ? name : [],
+  );
+  const removedPorts = groupByKeys([...removed.values()], ({ kind, transitSwitch = "" }) =>
+    kind === "port" ? [transitSwitch] : [],
+  );
+  return (zone: string, transit: string) => {
+    if (!cronZones.includes(zone)) return false;
+    const users = [
+      ...listAttachedZones(after, transit).map(({ name }) => name),
+      ...(removedPorts.get(transit) ?? []).map((port) => port.zone),
+    ];
+    return !users.includes(zone) && (users.length > 0 || cronZones.length < zones.length);
   };
 }
 

@@ -88,10 +88,14 @@ export class SimulatedDeployment {
    * inconsistent with each other, the zone's controller is skipped, because its real behavior cannot be
    * predicted. Afterwards, SB has the bindings, tunnel keys and address sets that `trace` needs.
    *
+   * @param lagging the zones whose controllers do not run. Their ovn-northd still does.
    * @returns whether any controller wrote to a database, whether the controllers converged, and their writes in
    *   this call and the earlier ones
    */
-  async converge(reconcilers = RECONCILERS): Promise<{
+  async converge(
+    reconcilers = RECONCILERS,
+    lagging: readonly string[] = [],
+  ): Promise<{
     readonly changed: boolean;
     readonly converged: boolean;
     readonly writes: ControllerWrites;
@@ -108,7 +112,7 @@ export class SimulatedDeployment {
     for (let round = 0; round < MAX_ROUNDS; round++) {
       let written = 0;
       for (const { name, zone } of controllers) {
-        if (idle.has(zone)) continue;
+        if (idle.has(zone) || lagging.includes(name)) continue;
         await yieldToIo();
         const { transactions, rows, unfinished } = await simulateInPlace(zone, reconcilers);
         const own = writes.get(name) ?? new Map<string, RowDescription>();
