@@ -256,11 +256,19 @@ export async function decommissionZone(
       ],
     };
     const reminders = session.getZoneEndpoints(zone)?.name === zone ? [reminder] : [];
+    // The zone keeps its remote ports, so a watcher that reads only the zone's SB keeps probing them.
+    const watchers: Problem = {
+      zone,
+      text: "a watcher on the zone's gateways can report its tunnels as down after the removal",
+      hints: [
+        `stop the service ovn-ic-gateway-ping (${suggestCommand("gateway", "ping", "--watch")}) on each gateway of the zone`,
+      ],
+    };
     return {
       ...buildZoneRemoval(zone),
       errors: reasons.length === 0 ? errors : [...errors, inUse],
       warnings: deployment.zones.has(zone)
-        ? [...warnings, ...undrained, ...reminders]
+        ? [...warnings, ...undrained, watchers, ...reminders]
         : [{ zone: null, text: `unknown zone "${zone}"`, hints: [hint] }],
       // After the removal, IC-SB no longer shows which zones shared a transit switch with this one.
       scopes: listZoneScopes(deployment).flatMap((other) => listTransitScopes(deployment, other.zone)),

@@ -84,11 +84,17 @@ test("draining, restoring and decommissioning a zone leaves no trace in other zo
   const stderr =
     "warning: az2: the zone is still configured\n" +
     "    hint: after decommissioning, remove it from the config file or the --az option, and from any manifests\n";
-  expect(await az("decommission", "az2", "--yes")).toMatchObject({ status: 0, stderr });
+  expect(await az("decommission", "az2", "--yes")).toMatchObject({
+    status: 0,
+    stderr: expect.stringContaining(stderr),
+  });
   expect(await listReservationOwners(sandbox)).toEqual(["az20/lr1"]);
   expect(await sandbox.run("ovn-ic-sbctl", ["show"])).not.toContain("az2");
   const again = { status: 0, stdout: "No changes.\n" };
-  expect(await az("decommission", "az2", "--yes")).toEqual({ ...again, stderr });
+  expect(await az("decommission", "az2", "--yes")).toEqual({
+    ...again,
+    stderr: expect.stringContaining(stderr),
+  });
   expect(await az("decommission", "az22", "--yes")).toEqual({
     ...again,
     stderr: 'warning: unknown zone "az22"\n    hint: did you mean "az2"?\n',

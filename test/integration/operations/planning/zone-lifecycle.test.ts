@@ -1,7 +1,9 @@
 /** Tests the plans of the zone operations. No controller is connected, so every controller counts as stopped. */
+
 import { describe, expect, test } from "vitest";
 import { formatReservationKey } from "#core/model/index";
 import { CONTROLLER_MODE_KEY } from "#core/schema/keys/index";
+import type { Problem } from "#core/util/problem";
 import { createControllerCheck } from "#operations/zone/controller-check";
 import { adoptZone, decommissionZone, drainZone, renameZone, undrainZone } from "#operations/zone/lifecycle";
 import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
@@ -109,13 +111,15 @@ describe("drain", () => {
 describe("decommission", () => {
   const CONFIGURED = "az2: the zone is still configured";
 
+  const namesWatcher = ({ hints = [] }: Problem) => JSON.stringify(hints).includes("ovn-ic-gateway-ping");
+
   async function decommission(mutations: FixtureMutation[], access: "peer" | string[] = [], zone = "az2") {
     const deployment = await createDeployment(...mutations);
     if (access === "peer") deployment.configuredZones = ["az1"];
     else deployment.unreachable = access;
     const { plan } = await decommissionZone(await deployment.openSession(), zone, DRY_RUN);
     const warnings = plan.warnings.flatMap((problem) =>
-      problem.zone === zone ? `${zone}: ${problem.text}` : [],
+      problem.zone === zone && !namesWatcher(problem) ? `${zone}: ${problem.text}` : [],
     );
     return { plan, warnings, inUse: plan.errors.filter(({ text }) => text.startsWith("still in use")) };
   }
@@ -135,6 +139,14 @@ describe("decommission", () => {
       errors: [],
       warnings: [{ zone: "az2", text: expect.stringContaining("was not tested") }],
     });
+  });
+
+  test.each<[string, "peer" | string[]]>([
+    ["a configured zone", []],
+    ["a peer", "peer"],
+  ])("the plan for %s names the step of stopping the watchers", async (_, access) => {
+    const { plan } = await decommission([DRAINED], access);
+    expect(plan.warnings.filter(namesWatcher)).toMatchObject([{ zone: "az2" }]);
   });
 
   test("a drained zone has no error", async () => {
