@@ -38,7 +38,7 @@ export type { DoctorCheck, StatusStage } from "./model/check.ts";
 export { CHECK_GROUPS, getAssertionKind } from "./model/check.ts";
 export type { DoctorFinding, Occurrences, PeerContact } from "./model/doctor-finding.ts";
 export { listFixesWithTrace } from "./model/doctor-finding.ts";
-export { applyTunnelMutes } from "./mutes/muted-tunnels.ts";
+export { applyTunnelMutes, identifyObservedFault } from "./mutes/muted-tunnels.ts";
 export type { Mute, MutedDiagnosis, MuteState } from "./mutes/mutes.ts";
 export { applyMutes, omitExpiredMutes } from "./mutes/mutes.ts";
 export { findInconsistentZones } from "./run/inconsistent-zones.ts";

@@ -32,6 +32,7 @@ import { listGatewayDrains } from "#deployment/gateways/gateway-drains";
 import type { StandbyIsolation } from "#deployment/gateways/gateway-isolation";
 import { assessGatewayLoss } from "#deployment/gateways/gateway-isolation";
 import { listIpsecMismatches } from "#deployment/gateways/ipsec";
+import { listMoveFaults } from "#deployment/gateways/move-faults";
 import { listOutdatedCopies, listUnpublishedChanges } from "#deployment/gateways/port-copies";
 import { findPortTunnelFault } from "#deployment/gateways/tunnel-faults";
 import { listActiveGateways } from "#deployment/gateways/tunnel-observations";
@@ -200,10 +201,9 @@ function listZonePorts(deployment: DeploymentState, zone: ZoneState): AssessedPo
       const own = { ...row, ...judgeActiveGateway(zone, row) };
       const configured = { ...own, ...judgeAttachedZones(deployment, port, own) };
       const judged = { ...configured, ...judgeRecords(deployment, configured) };
-      listed.set(row.name, {
-        row: judged,
-        failover: judged.state === "redundant" ? findFailover(port) : null,
-      });
+      const failover = judged.state === "redundant" ? findFailover(port) : null;
+      const loss = failover && judgeStandbyRecords(deployment, zone, failover);
+      listed.set(row.name, { row: { ...judged, ...loss }, failover: loss ? null : failover });
     }
   return [...listed.values()];
 }
@@ -255,6 +255,17 @@ function judgeRecords(
         kind === "hypervisors-unreachable" || (kind === "tunnel-down" && tunnels.some(isUsed)),
     );
   return fault === undefined ? null : { state: "down", text: fault.text };
+}
+
+/** Returns null unless the records show that a failover would break a port's traffic. */
+function judgeStandbyRecords(
+  deployment: DeploymentState,
+  zone: ZoneState,
+  { port: { transit }, active, standby }: PortFailover,
+): PortVerdict | null {
+  const move = { zone: zone.name, transit, from: active, to: standby };
+  const [fault] = listMoveFaults(deployment, listObservedFaults(deployment), move);
+  return fault === undefined ? null : { state: "no-failover", text: fault.text };
 }
 
 /**

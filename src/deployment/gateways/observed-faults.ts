@@ -1,6 +1,7 @@
 /** Derives one fault for each cause that the gateways' records show. */
 
 import { createFaultId, getFaultId } from "#core/model/diagnostics/faults";
+import type { GatewayCandidate, PortGateways } from "#core/model/gateways/gateways";
 import {
   omitBypassed,
   outranksActive,
@@ -19,6 +20,7 @@ import { isDatabaseDump } from "../state/database-dump.ts";
 import type { DeploymentState } from "../state/deployment-state.ts";
 import { isLoaded } from "../state/deployment-state.ts";
 import { findDownGateway } from "./bypassed-gateways.ts";
+import { listMoveFaults } from "./move-faults.ts";
 import type { ActiveGateway, ObservedTunnel } from "./tunnel-observations.ts";
 import { findLastRecord, listActiveGateways } from "./tunnel-observations.ts";
 import { resolveTunnelBetween } from "./tunnels.ts";
@@ -42,13 +44,20 @@ export function deriveObservedFaults(
   ]).map((group) => toFault(deployment, "tunnel-down", group));
   // The other evidence shows that a gateway has stopped, which does not explain the loss of only large packets.
   const sizeLimits = groupByCause(small, intact, [createSeveralZonesTest(small, intact)]);
-  return [
+  const faults = [
     ...outages,
     ...sizeLimits.map((group) => toFault(deployment, "large-packets-lost", group)),
     ...listActiveGateways(deployment)
       .filter((gateway) => hasLostHypervisors(deployment, gateway))
-      .map((gateway) => toBfdFault(deployment, gateway, outages)),
+      .map((gateway) => toBfdFault(gateway, outages)),
   ];
+  // Whether a move is safe depends on the other faults.
+  return faults.map((fault) => {
+    const suspect = listActiveGateways(deployment).find(
+      ({ zone, name }) => zone.name === fault.zone && name === fault.suspects[0]?.gateway,
+    );
+    return suspect ? { ...fault, moves: listMoves(deployment, suspect, faults) } : fault;
+  });
 }
 
 /** Checks whether the databases show why a tunnel cannot work. The finding about those rows is then the only one. */
@@ -173,16 +182,12 @@ function toFault(
     tunnels: tunnels.map(({ gateways }) => gateways),
     text,
     reasons,
-    moves: suspect ? listMoves(deployment, suspect) : [],
+    moves: [],
     causedBy,
   };
 }
 
-function toBfdFault(
-  deployment: DeploymentState,
-  gateway: ActiveGateway,
-  outages: readonly ObservedFault[],
-): ObservedFault {
+function toBfdFault(gateway: ActiveGateway, outages: readonly ObservedFault[]): ObservedFault {
   const { name, zone, record } = gateway;
   const sessions = formatCountedNoun(record?.bfd.sessions ?? 0, "BFD session");
   const text = `gateway ${name} reaches no hypervisor (${sessions} down)`;
@@ -196,7 +201,7 @@ function toBfdFault(
     tunnels: [],
     text,
     reasons: [],
-    moves: listMoves(deployment, gateway),
+    moves: [],
     causedBy: own.map(({ id }) => id),
   };
 }
@@ -219,19 +224,48 @@ function hasFailed(
 }
 
 /** Returns the undrain of each gateway from which a gateway took over, or else its drain if a standby is working. */
-function listMoves(deployment: DeploymentState, { zone, name: from }: ActiveGateway): ObservedFault["moves"] {
+function listMoves(
+  deployment: DeploymentState,
+  { zone, name: from }: ActiveGateway,
+  faults: readonly ObservedFault[],
+): ObservedFault["moves"] {
   if (!isLoaded(zone)) return [];
-  const ports = listZoneTransitPorts(deployment, zone).flatMap(({ active, routerPort }) =>
-    active === from && routerPort ? resolvePortGateways(zone.view, routerPort) : [],
+  const ports = listZoneTransitPorts(deployment, zone).flatMap(({ active, routerPort, transit }) =>
+    active !== null && routerPort
+      ? { active, transit, gateways: resolvePortGateways(zone.view, routerPort) }
+      : [],
   );
-  const predecessors = ports.flatMap((gateways) =>
-    gateways.candidates.filter((own) => own.isDrained && outranksActive(own, gateways)),
+  const own = ports.filter(({ active }) => active === from);
+  const listBlocking = (selectTarget: (gateways: PortGateways) => GatewayCandidate | undefined) => {
+    const blocking = ports.flatMap(({ active, transit, gateways }) => {
+      const to = selectTarget(gateways)?.chassis;
+      return to === undefined
+        ? []
+        : listMoveFaults(deployment, faults, { zone: zone.name, transit, from: active, to });
+    });
+    return [...new Set(blocking)].map(({ kind, gateways }) => ({ kind, gateways }));
+  };
+  const listPredecessors = (gateways: PortGateways) =>
+    gateways.candidates.filter((candidate) => candidate.isDrained && outranksActive(candidate, gateways));
+  const drained = new Set(
+    own.flatMap(({ gateways }) => listPredecessors(gateways).map(({ chassis }) => chassis)),
   );
-  const drained = [...new Set(predecessors.map(({ chassis }) => chassis))].sort();
-  if (drained.length > 0) return drained.map((gateway) => ({ verb: "undrain", gateway, from }));
-  const hasStandby = ports.some((gateways) => {
+  if (drained.size > 0)
+    return [...drained].sort().map((gateway) => ({
+      verb: "undrain",
+      gateway,
+      from,
+      blockedBy: listBlocking((gateways) =>
+        listPredecessors(gateways).find(({ chassis }) => chassis === gateway),
+      ),
+    }));
+  const hasStandby = own.some(({ gateways }) => {
     const { standby, obstacle } = predictFailover(omitBypassed(gateways));
     return standby && !obstacle && !hasFailed(deployment, { zone, name: standby.chassis });
   });
-  return hasStandby ? [{ verb: "drain", gateway: from, from }] : [];
+  if (!hasStandby) return [];
+  const blockedBy = listBlocking((gateways) =>
+    gateways.active === from ? predictFailover(omitBypassed(gateways)).standby : undefined,
+  );
+  return [{ verb: "drain", gateway: from, from, blockedBy }];
 }

@@ -2,7 +2,11 @@
 
 import type { GatewayPair } from "#core/model/gateways/observed-fault";
 import type { RecordedTunnel, TunnelRecord } from "#core/model/gateways/tunnel-record";
-import { parseTunnelRecord, TUNNEL_RECORD_KEY } from "#core/model/gateways/tunnel-record";
+import {
+  isCutOffFromHypervisors,
+  parseTunnelRecord,
+  TUNNEL_RECORD_KEY,
+} from "#core/model/gateways/tunnel-record";
 import { groupByKeys, joinKey, memoizeByIdentity } from "#core/model/index";
 import { getOrCreate } from "#core/util/maps";
 import { listZoneTransitPorts } from "../ports/resolved-ports.ts";
@@ -58,6 +62,16 @@ export const findCurrentRecords = memoizeByIdentity((deployment: DeploymentState
   }
   return records;
 });
+
+/**
+ * Checks whether a current record shows a failure. Only the whole interconnection shows whether that is a fault, because
+ * the gateway can be active for any routing domain.
+ */
+export function hasRecordedFailure(deployment: DeploymentState): boolean {
+  return [...findCurrentRecords(deployment).values()].some(
+    ({ bfd, tunnels }) => isCutOffFromHypervisors(bfd) || tunnels.some(({ state }) => state === "down"),
+  );
+}
 
 /** Lists the active gateways, sorted by name. The record of any other gateway is left over, and is never used. */
 export const listActiveGateways = memoizeByIdentity((state: DeploymentState): readonly ActiveGateway[] => {

@@ -111,7 +111,10 @@ export function findDrainErrors(
         hints: [
           drained === undefined
             ? suggestStandby(zone, row, "add a standby gateway first")
-            : { argv: suggestArgv("gateway", "undrain", drained.chassis) },
+            : {
+                text: `if ${drained.chassis} can return to service`,
+                argv: suggestArgv("gateway", "undrain", drained.chassis),
+              },
         ],
       };
     });
@@ -292,7 +295,7 @@ export function describePendingDrain(
     const { active } = gateways;
     const standby = predictFailover(gateways, chassis).standby?.chassis;
     if (active === null)
-      return `no standby gateway has claimed port ${port}; to move the port back, run ${suggestCommand("gateway", "undrain", chassis)}`;
+      return `no standby gateway has claimed port ${port}; if ${chassis} can return to service, move the port back with ${suggestCommand("gateway", "undrain", chassis)}`;
     if (hasGatewayDrainRecord(view, active))
       return `port ${port} is still active on drained gateway ${active}; ${standby === undefined ? "the port has no standby gateway" : `check that ${standby} is up and runs ovn-controller`}`;
   }

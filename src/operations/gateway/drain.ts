@@ -24,6 +24,7 @@ import {
   applyUndo,
   CHANGE_OPTIONS,
   ChangeError,
+  describeUntestedUnderlay,
   getZoneWaiver,
   listPortBindings,
   listWaivedZones,
@@ -100,7 +101,12 @@ export async function drainGateway(
   const incomplete = {
     zone: null,
     text: `an earlier drain of ${name} is incomplete, and this run does not restore the priorities`,
-    hints: [{ text: "to restore them", argv: suggestArgv("gateway", "undrain", name) }],
+    hints: [
+      {
+        text: `to restore them, if ${name} can return to service`,
+        argv: suggestArgv("gateway", "undrain", name),
+      },
+    ],
   };
   return { ...result, verification: { ...verification, findings: [...verification.findings, incomplete] } };
 }
@@ -111,6 +117,7 @@ export async function drainGateway(
  *
  * If an IC database or the zone's SB cannot be read, only the zone's NB is used, and the result is not `verified`.
  * It is `pending` unless the controller of each peer confirms the move, or `allow` has `unreachable-zone=NAME`.
+ * The gateway's underlay is not tested, which `verification.notes` states.
  *
  * @throws ChangeError if the plan is refused or cannot be committed
  * @throws ProblemError if the name is unknown or ambiguous, or the gateway's zone cannot be read
@@ -152,7 +159,11 @@ export async function undrainGateway(
     await session.catchUp(options.timeout ?? session.timeout).catch(ignoreProblem);
     return undo() ?? Promise.reject(error);
   };
-  return undo() ?? applyUndrain(session, name, options).catch(retry);
+  const result = await (undo() ?? applyUndrain(session, name, options).catch(retry));
+  const { status, verification } = result;
+  if (status !== "applied" || verification === null) return result;
+  const notes = [...(verification.notes ?? []), ...describeUntestedUnderlay([gateway?.chassis ?? name])];
+  return { ...result, verification: { ...verification, notes } };
 }
 
 /**

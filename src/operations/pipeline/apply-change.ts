@@ -73,7 +73,7 @@ async function runPipeline(
         await session.catchUp(timeout);
         const scoped = await buildScopedRequest(session, () => buildRequest(approved));
         const deployment = session.deployment();
-        const { plan: current, expected } = await preparePlan(session, scoped, probe, moves, allow);
+        const { plan: current, expected } = await preparePlan(session, scoped, probe, moves, options);
         const isEquivalent =
           approved &&
           scoped.request.changesOnlyPriorities &&
@@ -178,10 +178,10 @@ async function preparePlan(
   { request, scope }: ScopedRequest,
   probe: ComponentProbe,
   moves: MoveGuard,
-  allow: readonly string[],
+  { allow = [], mutedFindings }: ChangeOptions,
 ): Promise<{ plan: EditPlan; expected: ExpectedChange }> {
   const deployment = session.deployment();
-  const requested = await planChange(deployment, request, scope);
+  const requested = await planChange(deployment, request, scope, mutedFindings);
   const { outcome } = requested;
   const detachments = [
     ...(request.detachments ?? []),

@@ -27,4 +27,5 @@ export { ChangeSession, SESSION } from "./session/session.ts";
 export { summarizeForwarding } from "./simulate/deployment-forwarding.ts";
 export { isDefaultValue } from "./simulate/describe-edit.ts";
 export { SimulatedDeployment } from "./simulate/simulated-deployment.ts";
+export { describeUntestedUnderlay } from "./verify/move-guard.ts";
 export { listTransitScopes, listZoneScopes } from "./verify/remaining-work.ts";

@@ -1,5 +1,6 @@
 // Connects an operation of the core to the terminal: options, saved plans, output and exit status.
 
+import { omitExpiredMutes } from "#analysis/doctor/index";
 import { selectPalette } from "#commands/shared/colors";
 import { CommandError, writeEscaped } from "#commands/shared/index";
 import { formatJsonOutput } from "#commands/shared/json-output";
@@ -10,6 +11,7 @@ import { RefusalError } from "#operations/pipeline/execute-change";
 import type { ChangeOptions, ChangeResult, ChangeSession, Verification } from "#operations/pipeline/index";
 import { ChangeError } from "#operations/pipeline/index";
 import { checkOverwrite, writeFileAtomically } from "../files/files.ts";
+import { followMuteFile } from "../files/mute-file.ts";
 import { describeResult, formatVerification, formatWrittenDatabases } from "./format.ts";
 import { readPlan } from "./plan-file.ts";
 import type { ReportOptions } from "./terminal-reporter.ts";
@@ -54,10 +56,12 @@ export async function runOperation<Result extends ChangeResult>(
   const approvedPlan = planFile === undefined ? undefined : readPlan(planFile, command);
   const expectedDigest = approvedPlan?.digest;
   const reporter = new TerminalReporter(command, options);
+  const mutes = followMuteFile(options.config, (line) => printError(`warning: ${line}\n`))();
   try {
     const run = omitUndefined({
       force,
       allow,
+      mutedFindings: omitExpiredMutes(mutes, new Date()).flatMap(({ ids }) => ids),
       dryRun,
       expectedDigest,
       approvedPlan,

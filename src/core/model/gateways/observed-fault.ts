@@ -29,6 +29,8 @@ export interface ObservedFault {
     readonly verb: "drain" | "undrain";
     readonly gateway: string;
     readonly from: string;
+    /** The faults onto which the operation would move working traffic. It is refused unless all are muted. */
+    readonly blockedBy: readonly Pick<ObservedFault, "kind" | "gateways">[];
   }[];
   readonly causedBy: readonly FaultId[];
   /** Set if the fault's finding is muted. The fault then breaks no path. */

@@ -8,6 +8,7 @@ import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import { listStoredAssertions } from "#core/model/transit/assertions";
 import { getDatapathKeyUsage } from "#core/sync/plan/index";
 import { HIGH_KEY_USAGE } from "#core/sync/reconcilers/index";
+import { hasRecordedFailure } from "#deployment/gateways/tunnel-observations";
 import { EVERYTHING } from "#deployment/reader/index";
 import { RowCollector } from "#deployment/scope/row-collector";
 import { DATAPATH_TABLES, isDomainTable, PARENT_COLUMNS } from "#deployment/scope/scoped-database";
@@ -23,6 +24,16 @@ import type { ChangeRequest } from "./change.ts";
 /** The tables of NB for which `DomainSelector.rows` finds every domain that uses a row. */
 const OWNED_TABLES = new Set(Object.entries(PARENT_COLUMNS).flatMap(([table, [parent]]) => [table, parent]));
 const TRANSIT_TABLES = ["Transit_Switch", "Transit_Router"] as const;
+/** The columns that can select the gateway of a port. */
+const GATEWAY_COLUMNS = [
+  "chassis",
+  "chassis_name",
+  "gateway_chassis",
+  "ha_chassis",
+  "ha_chassis_group",
+  "options",
+  "priority",
+];
 
 interface EditedRow extends Pick<DatabaseEdit, "database" | "zone"> {
   readonly change: Change;
@@ -92,6 +103,7 @@ function affectsAllDomains(
 ): boolean {
   if (request.changesOnlyPriorities || request.requiresPeers || request.retiredZones?.length) return true;
   if (!edited.every(isOwned) || hasSharedLimit(deployment) || mayBeMismatched(deployment)) return true;
+  if (mayMoveOntoFault(deployment, edited)) return true;
   const tables: readonly string[] = [...TRANSIT_TABLES, ...DATAPATH_TABLES];
   const added = edited.filter(({ change }) => change.old === null && tables.includes(change.table)).length;
   const usages = Array.from(deployment.loadedZones.values(), ({ view }) => {
@@ -102,6 +114,15 @@ function affectsAllDomains(
     ({ size, used }) => used + added >= size * HIGH_KEY_USAGE,
   );
   return added > 0 && (isNearLimit || deployment.scope !== null);
+}
+
+/** Checks whether the edits can move a port while a gateway has recorded a failure. */
+function mayMoveOntoFault(deployment: DeploymentState, edited: readonly EditedRow[]): boolean {
+  const mayMove = ({ change: { old, new: row } }: EditedRow) =>
+    old !== null &&
+    row !== null &&
+    GATEWAY_COLUMNS.some((column) => !isDeepStrictEqual(old[column], row[column]));
+  return edited.some(mayMove) && hasRecordedFailure(deployment);
 }
 
 /**

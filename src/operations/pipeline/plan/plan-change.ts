@@ -25,6 +25,7 @@ import type { DomainJoin } from "./domain-joins.ts";
 import { findDomainJoins } from "./domain-joins.ts";
 import { listConnections, summarizePathEffects } from "./path-effects.ts";
 import { predictFailure } from "./predict-failure.ts";
+import { findRecordedFaultErrors } from "./recorded-faults.ts";
 import {
   createUnreadableZoneError,
   findDeletedInUseErrors,
@@ -53,12 +54,14 @@ function createNotConvergingProblem(): Problem {
  *
  * @param unscoped must not change while the result is in use
  * @param scope the routing domains whose controllers and paths are simulated; default: all. The edits can read all rows.
+ * @param muted see `ChangeOptions.mutedFindings`
  * @throws PreconditionError if an edit cannot be applied
  */
 export async function planChange(
   unscoped: DeploymentState,
   request: ChangeRequest,
   scope: DomainSelector | null = null,
+  muted: readonly string[] = [],
 ): Promise<ChangePlan> {
   const { edits, errors = [], warnings = [], retiredZones = [], confirmedZones = [] } = request;
   const editing = new SimulatedDeployment(unscoped, retiredZones);
@@ -200,6 +203,7 @@ export async function planChange(
       ...editErrors,
       ...(converged ? [] : [createNotConvergingProblem()]),
       ...diagnosis.errors,
+      ...findRecordedFaultErrors(unscoped, paths?.changes ?? [], muted),
       ...unknown.filter((zone) => request.requiresPeers || !isPeer(zone)).map(createUnreadableZoneError),
     ],
     warnings: [

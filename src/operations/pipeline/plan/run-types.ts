@@ -150,6 +150,11 @@ export interface ChangeOptions<Plan extends PreparedPlan = EditPlan> {
    * - `cron-zone=NAME`: the plan may interrupt working traffic until this zone's next run from cron
    */
   readonly allow?: readonly string[] | undefined;
+  /**
+   * The identities of the muted findings. A fault that the gateways have recorded does not refuse the move of a port
+   * if its finding is listed. Default: none.
+   */
+  readonly mutedFindings?: readonly string[] | undefined;
   /** Returns the plan without writing. Default: false. The value `undefined` is an error. */
   readonly dryRun?: boolean;
   /**
@@ -178,6 +183,7 @@ export interface ChangeOptions<Plan extends PreparedPlan = EditPlan> {
 export const CHANGE_OPTIONS = is.object<ChangeOptions>({
   force: is.boolean,
   allow: is.strings,
+  mutedFindings: is.strings,
   dryRun: is.defined(is.boolean),
   expectedDigest: is.selector,
   approvedPlan: is.internal,

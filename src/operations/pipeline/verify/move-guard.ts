@@ -148,10 +148,7 @@ export class MoveGuard {
     }
     const lagging = [...failures.keys()].filter((zone) => !this.#waivedZones.includes(zone));
     const gateways = isOwn && !request.isUndo ? this.#listNewGateways(request) : [];
-    const underlayNotes = summarizeNames("gateway", gateways).map(
-      (names) =>
-        `Not tested: the underlay of ${names}. To test it now, run there: ${suggestCommand("gateway", "ping")}`,
-    );
+    const underlayNotes = describeUntestedUnderlay(gateways);
     return { isOwn, lagging, findings, underlayNotes, ...(peers.length > 0 && { notes }) };
   }
 
@@ -313,7 +310,7 @@ export class MoveGuard {
         argv === null
           ? "to reverse the move, restore the previous chassis of the port"
           : {
-              text: "to reverse the move",
+              text: "to reverse the move, if the previous gateway works",
               argv: [...argv, ...waivers.flatMap((waiver) => ["--allow", waiver])],
             },
       ],
@@ -322,6 +319,14 @@ export class MoveGuard {
       ? [...this.#moves.values()].map(({ port, reverseArgv }) => describe([port], reverseArgv))
       : [describe([...this.#moves.keys()], reversal.argv)];
   }
+}
+
+/** Returns the note that a change has not tested the underlay of some gateways. Without gateways, the list is empty. */
+export function describeUntestedUnderlay(gateways: readonly string[]): string[] {
+  return summarizeNames("gateway", gateways).map(
+    (names) =>
+      `Not tested: the underlay of ${names}. To test it now, run there: ${suggestCommand("gateway", "ping")}`,
+  );
 }
 
 type ZoneProblem = Problem & { readonly zone: string };

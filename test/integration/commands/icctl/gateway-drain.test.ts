@@ -78,7 +78,10 @@ test("a drain of an HA chassis group names the other port that moves, and surviv
   expect(await run(`apply ${file} --yes --force`)).toMatchObject({ status: 0 });
   expect(await readPriorities("HA_Chassis")).toEqual({ gw1: 0, gwb: 20 });
   expect(await readRemoteGateway()).toBe("gwb");
-  expect(await run("gateway undrain gw1 --yes")).toMatchObject({ status: 0 });
+  expect(await run("gateway undrain gw1 --yes")).toMatchObject({
+    stdout: expect.stringContaining("the underlay of gateway gw1"),
+    status: 0,
+  });
   expect(await readPriorities("HA_Chassis")).toEqual({ gw1: 40, gwb: 20 });
 });
 

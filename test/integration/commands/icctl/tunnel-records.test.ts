@@ -12,6 +12,8 @@ import { expectEventually } from "#test/harness/wait";
 const getSandbox = shareTenants({ tenants: 1 });
 /** The tenants t1 and t3 use the same tunnel. */
 const getThreeTenants = shareTenants({ tenants: 3 });
+/** az1-gw2 is active for t2, and is the standby of t1. */
+const getTwoTenants = shareTenants({ tenants: 2 });
 
 function formatRecord(state: "up" | "down"): string {
   const time = Date.now();
@@ -94,4 +96,22 @@ test("status --switch dismisses a missing reply only if the probes of the other 
   expect(await readTunnels()).toMatchObject({ tunnels: [{ state: "down" }] });
   await dropReplies("vpc-t3");
   expect(await readTunnels()).toMatchObject({ tunnels: [{ state: "unknown", dropsProbes: true }] });
+});
+
+test("the commands for one tenant use the fault that its standby has for another tenant, until it is muted", async () => {
+  const sandbox = await getTwoTenants();
+  const text = formatTunnelRecord({ time: Date.now(), tunnels: [], bfd: { sessions: 1, up: 0 } });
+  const record = ["name=az1-gw2", "nb_cfg=1000", `external_ids:${TUNNEL_RECORD_KEY}=${JSON.stringify(text)}`];
+  await sandbox.run("ovn-sbctl", ["create", "Chassis_Private", ...record], "az1");
+  const run = (line: string) => runOvnIc(sandbox, ...line.split(" "));
+  const listPorts = async () =>
+    parseJsonOutput((await run("gateway list --switch=ts-t1 --zone=az1 --json")).stdout);
+  const moves = ["gateway drain az1-gw1 --dry-run", "attach az1/vpc-t1 ts-t1 --gateway=az1-gw2:5 --dry-run"];
+  const refused = { status: 1, stderr: expect.stringContaining("--allow IC0114:az1-gw2") };
+  for (const move of moves) expect(await run(move)).toMatchObject(refused);
+  expect(await listPorts()).toMatchObject({ ports: [{ state: "no-failover" }] });
+
+  await run("doctor mute IC0114");
+  for (const move of moves) expect(await run(move)).toMatchObject({ status: 2 });
+  expect(await listPorts()).toMatchObject({ ports: [{ state: "redundant" }] });
 });

@@ -122,7 +122,8 @@ test("a port is redundant if its controller and its standby were read from files
 test.each<[Partial<ObservedFault>, string]>([
   [{}, "down: observed"],
   [{ kind: "hypervisors-unreachable", tunnels: [] }, "down: observed"],
-  [{ kind: "hypervisors-unreachable", gateways: ["gw3"] }, REDUNDANT],
+  [{ kind: "hypervisors-unreachable", gateways: ["gw3"] }, "no-failover: observed"],
+  [{ kind: "hypervisors-unreachable", gateways: ["gw9"] }, REDUNDANT],
   [{ kind: "large-packets-lost" }, REDUNDANT],
   [{ isMuted: true }, REDUNDANT],
   [{ tunnels: [["gw1", "gw9"]] }, REDUNDANT],

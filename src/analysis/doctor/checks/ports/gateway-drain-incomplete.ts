@@ -58,7 +58,9 @@ function findDrainedGatewayUses({ current, after, diff, isIcOnly }: SimulatedCha
         severity: isIcOnly ? "warning" : "error",
         key: [chassis, port],
         rows: [],
-        hints: [`choose another gateway, or run ${suggestCommand("gateway", "undrain", chassis)}`],
+        hints: [
+          `choose another gateway; if ${chassis} can return to service, run ${suggestCommand("gateway", "undrain", chassis)}`,
+        ],
       })),
   );
 }

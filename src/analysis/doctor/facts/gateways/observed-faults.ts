@@ -35,6 +35,7 @@ const HINTS: Readonly<Record<TunnelCause, { readonly text: string; readonly argv
 export function reportObservedFaults(deployment: DeploymentState, kind: ObservedFault["kind"]): Finding[] {
   return listObservedFaults(deployment)
     .filter((fault) => fault.kind === kind)
+    .map((fault) => ({ ...fault, moves: fault.moves.filter(({ blockedBy }) => blockedBy.length === 0) }))
     .map((fault) => ({
       zone: fault.zone,
       ...(fault.zone === null && {

@@ -1,6 +1,7 @@
 import { Command } from "commander";
 import type { GatewayList } from "#analysis/status/gateways";
 import { findGatewaySeverity, listGateways } from "#analysis/status/gateways";
+import { listObservedFaults } from "#analysis/trace/index";
 import type { DeploymentOptions } from "#commands/icctl/databases/read-deployment";
 import { addDeploymentOptions, readSelected } from "#commands/icctl/databases/read-deployment";
 import { addScopeOptions } from "#commands/icctl/databases/scope-options";
@@ -16,6 +17,9 @@ import {
   runSubcommand,
 } from "#commands/shared/output";
 import { requireKnownNames } from "#core/util/known-names";
+import { hasRecordedFailure } from "#deployment/gateways/tunnel-observations";
+import { needInterconnection } from "#deployment/reader/index";
+import type { DeploymentState } from "#deployment/state/deployment-state";
 import { listUnavailableDatabases } from "#deployment/state/deployment-state";
 import { formatGatewayList } from "./list-format.ts";
 
@@ -38,8 +42,16 @@ export function gatewayListCommand(): Command {
   );
 }
 
+/** Reads the selected tenants. A standby of their ports can have a fault that only the other tenants show. */
+async function readWithStandbyFaults(options: GatewayListOptions): Promise<DeploymentState> {
+  const selected = await readSelected(options);
+  if (selected.scope === null || !hasRecordedFailure(selected)) return selected;
+  const whole = await readSelected(options, needInterconnection(), selected.dumps);
+  return selected.withObservedFaults(listObservedFaults(whole));
+}
+
 async function runGatewayList(options: GatewayListOptions): Promise<number> {
-  const deployment = await readSelected(options);
+  const deployment = await readWithStandbyFaults(options);
   if (deployment.isAvailable("icSb")) requireKnownNames("zone", options.zone, deployment.zones.keys());
   const isSelected = (zone: string | null) => options.zone?.some((name) => name === zone) ?? true;
   const all = listGateways(deployment);
