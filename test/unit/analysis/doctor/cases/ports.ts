@@ -96,6 +96,7 @@ export const withdrawPort = (fixture: DeploymentFixture) =>
   fixture
     .set("az1.nb", "Logical_Switch_Port", "ts1-az1", {
       enabled: false,
+      options: { "requested-tnl-key": undefined },
       external_ids: { "interconn-withdrawn": FORMER_SWITCH },
     })
     .drop("ic.sb", "Port_Binding", "ts1-az1")
