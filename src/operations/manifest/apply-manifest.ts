@@ -204,8 +204,7 @@ function buildRequest(
   requireSharedTransits(deployment, planned, manifests, requests);
   const deletions = prune ? [...zones.map(planChassisGroupPrune), planIcPrune(retained)] : [];
   const obsolete = listObsoleteObjects(session, retained, zones);
-  const replaced = findReplacedManifests(deployment, shared, obsolete);
-  if (prune) errors.push(replaced);
+  errors.push(findReplacedManifests(deployment, shared, obsolete));
   const adoption = adopt ? planAdoption(deployment, claims, zones) : null;
   warnings.push(adoption?.warnings ?? findUnownedObjects(claims));
   if (prune) warnings.push(findUnusedNames(deployment, manifests));
@@ -216,7 +215,7 @@ function buildRequest(
       ...errors.flat().map((error) => addSourceHint(error, options)),
       ...findSharedGroupErrors(claims),
     ],
-    warnings: [...warnings.flat(), ...(prune ? [] : describeObsoleteObjects(obsolete, replaced))],
+    warnings: [...warnings.flat(), ...(prune ? [] : describeObsoleteObjects(obsolete))],
     scopes: manifests.flatMap((manifest) => listScopes(manifest, prune)),
     detachments: prune ? manifests.flatMap(listPossibleDetachments) : [],
   };

@@ -51,15 +51,8 @@ export function listObsoleteObjects(
   return [...listObsoleteIcObjects(session.icNb.replica.transaction(), manifests), ...inZones];
 }
 
-/**
- * Warns about the obsolete objects of a change that does not prune.
- *
- * @param replaced the result of `findReplacedManifests`
- */
-export function describeObsoleteObjects(
-  objects: readonly ManifestObject[],
-  replaced: readonly Problem[],
-): Problem[] {
+/** Warns about the obsolete objects of a change that does not prune. */
+export function describeObsoleteObjects(objects: readonly ManifestObject[]): Problem[] {
   const { count, subject } = summarizeObjects(objects);
   if (count === 0) return [];
   const [verb, pronoun] = count === 1 ? ["is", "it"] : ["are", "them"];
@@ -67,17 +60,15 @@ export function describeObsoleteObjects(
     {
       zone: null,
       text: `${subject} ${verb} no longer in the manifest`,
-      hints: [
-        ...replaced.flatMap(({ hints = [] }) => hints),
-        { parts: ["use ", { option: "prune" }, ` to delete ${pronoun}`] },
-      ],
+      hints: [{ parts: ["use ", { option: "prune" }, ` to delete ${pronoun}`] }],
     },
   ];
 }
 
 /**
  * Reports each manifest that lists objects, but none that its name owns, while that name has obsolete objects. Such a
- * manifest is probably a copy of another tenant's. HA chassis groups do not count, because tenants can share them.
+ * manifest is probably a copy of another tenant's. Even without a prune, both tenants would get one owner, and the
+ * next prune of either would delete the other. HA chassis groups do not count, because tenants can share them.
  *
  * @param manifests the whole manifests, including the zones that are not applied
  */
@@ -94,7 +85,7 @@ export function findReplacedManifests(
     return {
       zone: null,
       location: [name, "name"],
-      text: `manifest "${name}" lists none of the objects that its name owns, and would delete ${summarizeObjects(lost).subject}`,
+      text: `manifest "${name}" lists none of the objects that its name owns, so a prune would delete ${summarizeObjects(lost).subject}`,
       waiver: REPLACE_MANIFEST_PREFIX + name,
       hints: [`if manifest "${name}" is a copy or describes another tenant, give it its own name`],
     };

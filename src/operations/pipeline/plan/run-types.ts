@@ -145,7 +145,7 @@ export interface ChangeOptions<Plan extends PreparedPlan = EditPlan> {
    *
    * - a finding's identity, or the code of its check unless that check reports unrelated faults
    * - a `DomainJoin.waiver`, or `join-domains` for all joins: the plan may connect tenants, which `force` does not allow
-   * - `replace-manifest=NAME`: this manifest may prune its objects although it lists only other objects
+   * - `replace-manifest=NAME`: this manifest may list only objects that its name does not own yet
    * - `unreachable-zone=NAME`: the plan may affect this zone although it cannot be read
    * - `cron-zone=NAME`: the plan may interrupt working traffic until this zone's next run from cron
    */

@@ -127,12 +127,8 @@ test.each<[string, ...Parameters<typeof listReplaced>]>([
   expect(await listReplaced(...change)).toEqual([]);
 });
 
-test("without a prune, the warning about a copy suggests another name first", async () => {
-  const deployment = await createDeployment();
-  await apply(deployment, IN_AZ1);
-  const { plan, errors } = await apply(deployment, COPY);
-  expect(errors).toEqual([]);
-  expect(plan.warnings.map(({ hints }) => hints?.[0])).toContainEqual(expect.stringContaining("own name"));
+test("a copy is also refused without a prune, so that two tenants do not get one owner", async () => {
+  expect(await listReplaced(IN_AZ1, COPY, { prune: false })).toEqual(["red"]);
 });
 
 test("a zone applies only its own part, and the last zone that leaves prunes the switch", async () => {
