@@ -53,7 +53,8 @@ export class HttpTokenAuth {
     return {
       ...textResponse(
         401,
-        "authentication required: send the token as the password or as `Authorization: Bearer TOKEN`\n",
+        "authentication required: send the token as the password or as `Authorization: Bearer TOKEN`\n" +
+          "the token is in the file that --http-token-file or the start of the server's log names\n",
       ),
       headers: ['WWW-Authenticate: Basic realm="ovn-ic", charset="UTF-8"'],
     };

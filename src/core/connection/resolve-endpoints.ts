@@ -2,6 +2,7 @@
 // subcommands share these rules; see ZONES in ovn-icctl(8).
 
 import { statSync } from "node:fs";
+import { devNull } from "node:os";
 import type { RemoteCommands, TlsOptions } from "ovsdb-client-ts";
 import { TLS_OPTIONS } from "ovsdb-client-ts/internal";
 import type { IcDatabaseName } from "../model/tables/databases.ts";
@@ -332,9 +333,10 @@ export class EndpointResolver {
     const socket = getDefaultSocket(database, this.#environment);
     const variables =
       database === "nb" ? [REMOTE_VARIABLES.nb, REMOTE_VARIABLES.sb] : [REMOTE_VARIABLES[database]];
+    const file = this.#configPath === devNull ? "a config file" : this.#configPath;
     return new ProblemError(`${subject}, and ${socket} does not exist`, {
       code: "invalid-config",
-      hints: [`add it to ${this.#configPath} (see ovn-ic-config(5)), or set ${variables.join(" and ")}`],
+      hints: [`add it to ${file} (see ovn-ic-config(5)), or set ${variables.join(" and ")}`],
     });
   }
 
