@@ -8,6 +8,7 @@ export type { ChangeRequest, ChangeScope, Detachment } from "./plan/change.ts";
 export type { PathImpact } from "./plan/path-effects.ts";
 export { planChange } from "./plan/plan-change.ts";
 export { listPortBindings } from "./plan/port-moves.ts";
+export { redactRow } from "./plan/redact-row.ts";
 export type {
   ApprovedPlan,
   ChangeOptions,

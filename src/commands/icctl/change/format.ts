@@ -22,6 +22,7 @@ import { suggestCommand } from "#core/util/suggested-commands";
 import { summarizeNames } from "#core/util/summarize-names";
 import { isOwnershipKey, namesCreatorKey } from "#operations/manifest/ownership";
 import type { ChangeResult, EditPlan, EditStep, Verification } from "#operations/pipeline/index";
+import { redactRow } from "#operations/pipeline/index";
 import { addHintTarget } from "../databases/ctl-target.ts";
 import { formatTransaction } from "../format/shell-command.ts";
 import { buildCtlCommandLine } from "./ctl-command-line.ts";
@@ -38,7 +39,7 @@ interface StepReport extends DatabaseDiff {
 }
 
 function describeDiff({ zone, database, remote, rows }: EditStep): DatabaseDiff {
-  return { zone, database: SCHEMAS[database].name, endpoint: remote, rows };
+  return { zone, database: SCHEMAS[database].name, endpoint: remote, rows: rows.map(redactRow) };
 }
 
 function describeStep(step: EditStep): StepReport {
@@ -88,7 +89,7 @@ export function formatPlan(
 ): string {
   const { steps, annotate } = plan;
   const presentRow = (row: RowDescription) => ({ ...hideOwnershipRecords(row), name: annotate(row.name) });
-  const diffs = steps.map((step) => ({ ...describeDiff(step), rows: step.rows.map(presentRow) }));
+  const diffs = steps.map(describeDiff).map((diff) => ({ ...diff, rows: diff.rows.map(presentRow) }));
   const lines = [
     ...(commands
       ? steps.flatMap((step) => [formatTransaction(describeStep(step), palette.ctlTargets), ""])

@@ -7,6 +7,7 @@ import type { RowDescription } from "#core/sync/plan/index";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { getTable } from "#deployment/state/deployment-state";
 import { getRowSignature } from "../simulate/describe-edit.ts";
+import { redactRow } from "./redact-row.ts";
 import type { ApprovedPlan } from "./run-types.ts";
 
 /** Checks whether a plan has no new error, and differs from the approved plan only by deleted ports. */
@@ -21,7 +22,10 @@ export function matchesApprovedPlan(
     deployment.loadedZones.get(zone)?.view.nbIndexes.switchPortByName.has(name) !== false;
   const summarize = ({ steps, impact, paths, domainJoins, connections }: ApprovedPlan) =>
     JSON.stringify([
-      steps.flatMap(({ rows }) => rows.filter(hasRow).map((row) => [row.uuid, getRowSignature(row)])),
+      // A saved plan has no secrets.
+      steps.flatMap(({ rows }) =>
+        rows.filter(hasRow).map((row) => [row.uuid, getRowSignature(redactRow(row))]),
+      ),
       impact.flatMap(({ kind, effect, zone, items, text }): unknown[] => {
         // The text starts with the number of ports, and ends with the gateway.
         const ports = items.filter((name) => hasPort(zone, name));

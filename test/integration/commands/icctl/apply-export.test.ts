@@ -312,6 +312,15 @@ test("export omits and names secrets, and apply removes one only for null", asyn
     status: 0,
   });
 
+  for (const [manifest = "", ...options] of [
+    [declare("api_password: hunter5, hook: null")],
+    [declare("api_password: null, hook: null"), "--json"],
+    [`transit_switches: { ts2: { external_ids: { ${keys} } }, ts1: }`],
+  ]) {
+    const plan = await apply(manifest, "--dry-run", ...options);
+    expect(plan.stdout).toContain("https://user:<redacted>@host");
+    expect(plan.stdout + plan.stderr).not.toContain("hunter");
+  }
   expect(await apply(declare("api_password: null"), "--yes")).toMatchObject({ status: 0 });
   expect(await read()).toContain("hunter3");
   expect(await read()).not.toMatch(/hunter2|wiki/);
