@@ -121,6 +121,11 @@ test.each<[string, ...Parameters<typeof listReplaced>]>([
   ["has the waiver", IN_BOTH_ZONES, COPY, { allow: ["replace-manifest=red"] }],
   ["is empty", IN_BOTH_ZONES, {}],
   ["keeps its switch", IN_BOTH_ZONES, { ...TS2, zones: { az1: attach("blue", "ts2") } }],
+  [
+    "replaces only an HA chassis group",
+    { zones: { az1: { ha_chassis_groups: { edge: { gw1: 5 } } } } },
+    COPY,
+  ],
   ["keeps one port", ON_TS1, { zones: { az2: attach("red", "ts1") } }],
   ["keeps the port of a peer", ON_TS1, { zones: { az2: attach("red", "ts1") } }, { zones: ["az1"] }, true],
 ])("a prune does not count as a replacement if the manifest %s", async (_, ...change) => {

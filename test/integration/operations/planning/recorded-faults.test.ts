@@ -102,8 +102,8 @@ test.each<[string, Records, string]>([
   expect(getPortState(buildState(records))).toBe(state);
 });
 
-test("a drain that would break the paths to another gateway is not suggested, unless that fault is muted", () => {
-  // Tenant 1 moves from gw1 to gw3, and so does tenant 3, which gw1 still connects to gw4 of az2.
+/** Adds tenant 3, which `gateway` of az1 connects to gw4 of az2. */
+function buildThreeTenants(gateway: string) {
   const fixture = buildTenantFixture(2, [2]);
   const encap = { _uuid: "gw4", type: "geneve", ip: "10.255.2.4" };
   for (const [sb, key] of [
@@ -116,8 +116,15 @@ test("a drain that would break the paths to another gateway is not suggested, un
   fixture
     .add("ic.sb", "Encap", { ...encap, gateway_name: "gw4" })
     .add("ic.sb", "Gateway", { name: "gw4", availability_zone: "az2", encaps: ["gw4"] });
-  addTenant(fixture, 3, { 1: "gw1", 2: "gw4" });
-  fixture.add("az1.nb", "Gateway_Chassis", { name: "t3-lr1-ts3", chassis_name: "gw1", priority: 1 });
+  addTenant(fixture, 3, { 1: gateway, 2: "gw4" });
+  return fixture
+    .add("az1.nb", "Gateway_Chassis", { name: "t3-lr1-ts3", chassis_name: gateway, priority: 1 })
+    .set("az1.nb", "Logical_Router_Port", "t3-lr1-ts3", { gateway_chassis: ["t3-lr1-ts3"] });
+}
+
+test("a drain that would break the paths to another gateway is not suggested, unless that fault is muted", () => {
+  // Tenant 1 moves from gw1 to gw3, and so does tenant 3, which gw1 still connects to gw4 of az2.
+  const fixture = buildThreeTenants("gw1");
   const records = [
     record("gw1", [down("gw2", "no-route")]),
     record("gw3", [], { bfd: { sessions: 1, up: 0 } }),
@@ -126,4 +133,15 @@ test("a drain that would break the paths to another gateway is not suggested, un
   const state = new DeploymentState(fixture.dumps);
   expect(listSuggestedDrains(state)).toEqual([]);
   expect(listSuggestedDrains(mute(state, "IC0114:gw3"))).toEqual(["gw1"]);
+});
+
+test("a standby provides failover if only its tunnel to another tenant's gateway is down", () => {
+  const mutate = combine(
+    addStandby("lr1-ts1"),
+    addBfdPeer,
+    record("gw3", [up("gw2"), down("gw4", "no-route")]),
+  );
+  const state = new DeploymentState(mutate(buildThreeTenants("gw3")).dumps);
+  expect(diagnoseDeployment(state).findings.map(({ code }) => code)).toContain("IC0112");
+  expect(getPortState(state)).toBe("redundant");
 });

@@ -301,6 +301,27 @@ test.each<Case>([
     [attach("gray")],
     { joins: [] },
   ],
+  [
+    "attaching a router next to a tenant that is kept apart only from the service",
+    [
+      attach("service", { [FILTER]: "10.98.0.0/24" }, "hub"),
+      attach("red", { [FILTER]: "10.98.0.0/24" }, "red"),
+    ],
+    [attach("gray")],
+    { joins: [] },
+  ],
+  [
+    "admitting a router of the same tenant to a filter that already admits another tenant",
+    [
+      addSwitch("ts-red"),
+      attachEmpty("red", ONLY_SERVICE),
+      GREEN,
+      attach("gray", { [FILTER]: "10.33.0.0/24" }),
+      [attachPrivate("red", "ts-red"), attachPrivate("gray", "ts-red")],
+    ],
+    [setOptions("gray")],
+    { joins: [] },
+  ],
   ["attaching a tenant next to a router without a filter", [attach("gray"), RED], [GREEN], { joins: [] }],
   [
     "removing the filter of a router without an owner",
