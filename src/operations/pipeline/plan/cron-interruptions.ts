@@ -29,8 +29,8 @@ const SYNC_HINT =
   "run ovn-icctl sync right after the change: first in the changed zone, and then in the others";
 
 /**
- * Reports each zone for whose next run working paths would have to wait. The report is only a warning for an undo,
- * for a request that does not need the zone's controller, and for the removal of a redundant connection.
+ * Reports each zone for whose next run working paths would have to wait. The report is only a warning for a
+ * request that does not need the zone's controller, and for the removal of a redundant connection.
  *
  * @param scope the routing domains for which the plan was made
  * @param faults the components of the plan that are not known to work, which include the jobs that run from cron
@@ -39,7 +39,7 @@ export async function findCronInterruptions(
   deployment: DeploymentState,
   scope: DomainSelector | null,
   { steps, paths, outcome }: ChangePlan,
-  { isUndo, isOptional, changesOnlyPriorities, retiredZones }: ChangeRequest,
+  { isOptional, changesOnlyPriorities, retiredZones }: ChangeRequest,
   faults: readonly Probed[],
 ): Promise<{ errors: Problem[]; warnings: Problem[] }> {
   const errors: Problem[] = [];
@@ -72,7 +72,7 @@ export async function findCronInterruptions(
       );
     const total = count([]);
     if (total === 0) return;
-    const isExempt = isUndo || count(redundant) === 0;
+    const isExempt = count(redundant) === 0;
     const text = `the zone runs from cron, so the change can interrupt ${formatCountedNoun(total, "working path")} until the next runs of sync`;
     for (const zone of lagging) {
       const problem = { zone, text, hints: [SYNC_HINT] };
