@@ -10,13 +10,14 @@ const LIBRARY_LAYERS = ["core", "deployment", "analysis", "operations"];
 /** The findings of doctor and their fixes are advice for an operator at a shell. */
 const FINDINGS = /^analysis\/(doctor|fixes|compatibility)\//;
 /** These modules name the config file only if the caller has used one. */
-const CONFIG_READERS = /\/(config-file|resolve-endpoints|open-session)\.ts$/;
+const CONFIG_READERS =
+  /\/(config-file|resolve-endpoints|open-session|overridden-variables|check-databases)\.ts$/;
 
 const PROGRAM = String.raw`\bov(?:n|s|sdb)-[a-z-]+`;
 /** A program, at most two words, and options: a command that the reader can run. */
 const SUGGESTED_COMMAND = new RegExp(String.raw`${PROGRAM}(?: [\w-]+){0,2}(?: --\S+)+`, "g");
 const PROGRAM_NAME = new RegExp(`^${PROGRAM}$`);
-const COMMAND_BUILDER = /"suggest(Argv|Command)"/;
+const COMMAND_BUILDER = /"(suggestArgv|suggestCommand|reverseArgv)"/;
 const OVN_CTL_OPTION = /--db-ic-[ns]b-schema/g;
 const OPTION = /(?<![\w-])--[a-zA-Z$]/;
 const CONFIG_FILE = /config(uration)? file/;

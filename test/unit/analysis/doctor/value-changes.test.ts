@@ -5,8 +5,8 @@ import {
   listValueChanges,
   restoreReferences,
 } from "#analysis/doctor/baseline/value-changes";
-import { DeploymentState, getTable } from "#deployment/state/deployment-state";
 import { REDACTED } from "#core/util/secrets";
+import { DeploymentState, getTable } from "#deployment/state/deployment-state";
 import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 import { nbUuid } from "./cases/mutations.ts";
 
