@@ -1,6 +1,8 @@
 import { Command, CommanderError } from "commander";
 import { formatHintLines } from "#commands/shared/hints";
+import { setDefaultComment } from "#core/connection/transaction-comment";
 import type { Clock } from "#core/util/clock";
+import { shellQuote } from "#core/util/printable";
 import { ProblemError } from "#core/util/problem";
 import { setSuggestedConfig, setSuggestedSources } from "#core/util/suggested-commands";
 import { setCommandClock } from "../shared/command-clock.ts";
@@ -28,6 +30,7 @@ export async function runCommandLine(
   clock?: Clock,
 ): Promise<void> {
   setCommandClock(clock);
+  setDefaultComment(`ovn-icctl: ${shellQuote(words)}`);
   const program = await createProgram(subcommand);
   program.hook("preAction", (_, action) => {
     const options = action.optsWithGlobals<{ config?: string; from?: string[]; httpTokenFile?: string }>();

@@ -16,6 +16,7 @@ import type { DatabaseOptions } from "./resolve-endpoints.ts";
 import { DATABASE_OPTIONS, EndpointResolver } from "./resolve-endpoints.ts";
 import { listRemotes } from "./server-connection.ts";
 import { DEFAULT_TIMEOUT_MS, RECONNECT_BACKOFF, requireValidTimeout } from "./timeouts.ts";
+import { getTransactionComment } from "./transaction-comment.ts";
 import { requireSelectedZone } from "./zone-name.ts";
 
 /** Options of `connect`. */
@@ -191,6 +192,7 @@ export class InterconnectClient {
           // A concurrent change then causes a retry instead of a constraint violation.
           txn.waitFor("Transit_Switch", where, ["name"], "==", existing === undefined ? [] : [{ name }]);
           edit(txn, existing);
+          txn.comment(getTransactionComment());
         }, limits);
       } finally {
         replica.close();

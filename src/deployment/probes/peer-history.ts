@@ -2,6 +2,7 @@
  * The evidence that a peer's controller can respond to a probe. Since OVN 24.03, an acknowledged `nb_ic_cfg` is that
  * evidence. With older schemas, a response leaves no trace, so the probe records it in IC-NB.
  */
+import { createCommentOperation } from "#core/connection/transaction-comment";
 import { REQUESTED_GRACE_KEY } from "#core/schema/keys/index";
 import type { LeaderClient } from "./leader-client.ts";
 
@@ -50,5 +51,7 @@ export async function recordPeerResponse(context: PeerContext): Promise<void> {
   if (history === null || history.hasResponded || history.runsFromCron) return;
   const mutations = [["external_ids", "insert", ["map", [[history.key, zone]]]]];
   const mutate = { op: "mutate", table: "IC_NB_Global", where: [], mutations };
-  await icNb.run(({ session, database }) => session.request("transact", [database, mutate], icNb.limits));
+  await icNb.run(({ session, database }) =>
+    session.request("transact", [database, mutate, createCommentOperation()], icNb.limits),
+  );
 }

@@ -1,4 +1,5 @@
 /** Probes one IC database. */
+
 import { randomUUID } from "node:crypto";
 import type { JsonObject, JsonValue, Session } from "ovsdb-client-ts";
 import { TimeoutError } from "ovsdb-client-ts";
@@ -7,6 +8,7 @@ import type { DatabaseLiveness } from "#core/connection/database-liveness";
 import { assessDatabase } from "#core/connection/database-liveness";
 import type { DatabaseServers, ProbeLimits } from "#core/connection/database-servers";
 import { LeaderError } from "#core/connection/leader-error";
+import { getTransactionComment } from "#core/connection/transaction-comment";
 import type { IcDatabaseName } from "#core/model/index";
 import { IC_GLOBAL_TABLES } from "#core/model/index";
 import { WRITE_TEST_KEY } from "#core/schema/keys/index";
@@ -89,7 +91,7 @@ async function writeAndRevert(session: Session, table: string, timeout: number):
   };
   const remove = ["external_ids", "delete", ["set", [WRITE_TEST_KEY.name]]];
   const insert = ["external_ids", "insert", ["map", [[WRITE_TEST_KEY.name, randomUUID()]]]];
-  const comment = "ovn-icctl: write test";
+  const comment = `${getTransactionComment()}: write test`;
   try {
     const results = await mutate([remove, insert], comment.padEnd(WRITE_TEST_BYTES));
     if (results[0]?.["count"] === 0) return { outcome: "not-tested", reason: `${table} has no row` };

@@ -1,4 +1,5 @@
 /** The sequence numbers with which ovn-northd, gateways and controllers acknowledge changes (ovn-nb(5)). */
+
 import type { OvsdbClient, OvsSchema } from "ovsdb-client-ts";
 import { OvsdbError } from "ovsdb-client-ts";
 import { isJsonObject } from "ovsdb-client-ts/internal";
@@ -7,6 +8,7 @@ import type { PoolLimits } from "#core/connection/connection-pool";
 import type { ProbeLimits } from "#core/connection/database-servers";
 import type { DatabaseEndpoint } from "#core/connection/endpoints";
 import { LeaderError } from "#core/connection/leader-error";
+import { createCommentOperation } from "#core/connection/transaction-comment";
 import { LeaderClient } from "./leader-client.ts";
 import type { LivenessObservation } from "./settle.ts";
 import { observeLeaderError, readFromLeader, settle } from "./settle.ts";
@@ -44,7 +46,7 @@ export async function requestSequenceNumber<S extends OvsSchema>(
   const skip = { op: "update", table, where: [[column, "<", highest]], row: { [column]: highest } };
   const mutate = { op: "mutate", table, where: [], mutations: [[column, "+=", 1]] };
   const select = { op: "select", table, where: [], columns: [column] };
-  const operations = increment ? [skip, mutate, select] : [select];
+  const operations = increment ? [createCommentOperation(), skip, mutate, select] : [select];
   const reply = await client.session.request("transact", [client.database, ...operations], limits);
   const results = Array.isArray(reply) ? reply.filter(isJsonObject) : [];
   const failure = results.find(({ error }) => error !== undefined);

@@ -5,6 +5,7 @@
 import { onAbort, waitFor } from "ovsdb-client-ts/internal";
 import { wrapClientError } from "#core/connection/client-errors";
 import { requireValidTimeout } from "#core/connection/timeouts";
+import { withChangeComment } from "#core/connection/transaction-comment";
 import { ConflictError } from "#core/model/tables/database-edit";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import type { Hint, ProblemErrorOptions } from "#core/util/problem";
@@ -97,7 +98,7 @@ class ChangeRun<Plan extends PreparedPlan> {
   }
 
   async run(): Promise<ChangeResult<Plan>> {
-    const { timeout, signal } = this.#options;
+    const { timeout, signal, dryRun, comment: text } = this.#options;
     requireValidTimeout(timeout);
     const removeListeners = [this.#driver.closedSignal, signal].map((source) => {
       const cancel = () => this.#cancel.abort(source?.reason);
@@ -105,7 +106,10 @@ class ChangeRun<Plan extends PreparedPlan> {
       return onAbort(source, cancel);
     });
     try {
-      return await this.#runAttempts();
+      // Tracking the context slows down all promises on Node.js 20, and a dry run writes nothing.
+      if (dryRun) return await this.#runAttempts();
+      const change = { text, getPlanDigest: () => this.#plan?.digest };
+      return await withChangeComment(change, () => this.#runAttempts());
     } finally {
       for (const remove of removeListeners) remove();
     }

@@ -10,6 +10,7 @@ import type { ConnectionLimits } from "#core/connection/connection-pool";
 import { withPool } from "#core/connection/connection-pool";
 import type { DatabaseEndpoint, DeploymentEndpoints } from "#core/connection/endpoints";
 import { isConnected, isLeader } from "#core/connection/server-connection";
+import { createCommentOperation } from "#core/connection/transaction-comment";
 import { SCHEMAS } from "#core/model/index";
 import type { PermissionRow } from "#core/model/rbac/index";
 import { OWNER_COLUMN, RBAC_POLICIES, ZONE_ROLE } from "#core/model/rbac/index";
@@ -118,7 +119,7 @@ export class IcDatabase {
   /** Commits the transactions in order. */
   commit(...transactions: (readonly JsonObject[])[]): Promise<void> {
     return this.#connect("write to", async (request) => {
-      const comment = { op: "comment", comment: "ovn-icctl rbac" };
+      const comment = createCommentOperation();
       for (const operations of transactions)
         requireResults(await request("transact", [this.name, ...operations, comment]));
     });

@@ -1,5 +1,6 @@
 import type { OvsSchema, Replica } from "ovsdb-client-ts";
 import { TimeoutError } from "ovsdb-client-ts";
+import { getTransactionComment } from "#core/connection/transaction-comment";
 import { PERMISSION_ERROR } from "#core/model/rbac/index";
 import { PreconditionError } from "#core/model/tables/database-edit";
 import { suggestCommand } from "#core/util/suggested-commands";
@@ -41,6 +42,7 @@ export async function commitEdit<S extends OvsSchema>(
       prerequisite?.(transaction);
       fill(transaction);
       transaction.verifySkippedWrites();
+      transaction.comment(getTransactionComment());
       const result = await transaction.commit({ timeout });
       if (result.status === "committed" || result.status === "unchanged") return;
       if (result.status === "unknown" && (await result.resolve({ timeout })) === "applied") return;

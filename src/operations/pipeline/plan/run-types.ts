@@ -162,6 +162,11 @@ export interface ChangeOptions<Plan extends PreparedPlan = EditPlan> {
    * called. The value `undefined` is an error.
    */
   readonly expectedDigest?: string;
+  /**
+   * The text that the servers log with each transaction, such as a ticket number. It is shortened to 900 characters,
+   * and followed by the user, the host and the plan's digest. Default: `ovn-ic-tools`.
+   */
+  readonly comment?: string | undefined;
   /** @internal The plan that has `expectedDigest`. A drain or undrain is limited to its ports. */
   readonly approvedPlan?: ApprovedPlan | undefined;
   /** @internal Whether the change continues one that was approved, so that `reporter.confirm` is not called. */
@@ -186,6 +191,7 @@ export const CHANGE_OPTIONS = is.object<ChangeOptions>({
   mutedFindings: is.strings,
   dryRun: is.defined(is.boolean),
   expectedDigest: is.selector,
+  comment: is.string,
   approvedPlan: is.internal,
   isConfirmed: is.internal,
   timeout: is.number,
