@@ -52,6 +52,7 @@ const FAST_TIER = [
 /** The files in the directories above that are too slow for the fast tier. */
 const TOO_SLOW = [
   "packages/ovsdb-client-ts/test/relays/relay-manager.test.ts",
+  "test/integration/operations/planning/offline-plans.test.ts",
   "test/unit/analysis/absent-databases.test.ts",
   "test/unit/analysis/doctor/platforms.test.ts",
   "test/unit/analysis/loss-agreement.test.ts",

@@ -1,7 +1,9 @@
 /** The result of the liveness analysis: whether each process that must pass on a change is working. */
+
 import type { ComponentLiveness } from "#core/connection/component-liveness";
 import type { DatabaseLiveness } from "#core/connection/database-liveness";
 import type { CronJob } from "#core/model/liveness/cron-job";
+import { describeCronJob } from "#core/model/liveness/cron-job";
 
 /**
  * The program that synchronizes a zone now: this project's controller, OVN's controller, or
@@ -53,6 +55,16 @@ export function createUnknownZoneLiveness(
 ): ZoneLiveness {
   const unknown = { state: "unknown", text: `was not tested: ${reason}`, hint } as const;
   return { zone, configIndex, activeController: null, controller: unknown, northd: unknown, gateways: [] };
+}
+
+/** Returns the liveness of a controller that runs only from cron. */
+export function describeCronController(cronJob: CronJob): ComponentLiveness {
+  const text = `runs only from cron ${describeCronJob(cronJob)}`;
+  const hint =
+    cronJob.state === "overdue"
+      ? "check that the job is scheduled and that its runs succeed"
+      : "wait for the next run, or run ovn-icctl sync with the same options as the cron job";
+  return { state: "unknown", text, hint, isUntestable: true };
 }
 
 /** Replaces a fault of a zone's controller with `unknown`, unless the outage of a database cannot explain it. */

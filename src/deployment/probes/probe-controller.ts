@@ -8,7 +8,6 @@ import type { ChallengeState } from "#core/connection/lock-probes";
 import { Challenge, isLockHeld } from "#core/connection/lock-probes";
 import { configLag, ZONE_LOCK } from "#core/model/index";
 import type { CronJob } from "#core/model/liveness/cron-job";
-import { describeCronJob } from "#core/model/liveness/cron-job";
 import {
   CURRENT_PROBLEM_LOCK,
   getBacklogLock,
@@ -22,6 +21,7 @@ import { CONTROLLER_BEHAVIORS } from "#core/model/releases/release-table";
 import { getNorthdVersion, getRelease, versionHasBehavior } from "#core/model/releases/releases";
 import { suggestCommand } from "#core/util/suggested-commands";
 import type { ActiveController, ZoneLiveness } from "../liveness/liveness.ts";
+import { describeCronController } from "../liveness/liveness.ts";
 import { identifyController } from "./identify-controllers.ts";
 import type { LeaderClient } from "./leader-client.ts";
 import { readPeerHistory, recordPeerResponse } from "./peer-history.ts";
@@ -158,12 +158,7 @@ class ControllerProbe {
     const { cronJob } = this.#context;
     if (cronJob === null) return stopped;
     this.activeController = "cron";
-    const text = `runs only from cron ${describeCronJob(cronJob)}`;
-    const hint =
-      cronJob.state === "overdue"
-        ? "check that the job is scheduled and that its runs succeed"
-        : "wait for the next run, or run ovn-icctl sync with the same options as the cron job";
-    return { liveness: { state: "unknown", text, hint, isUntestable: true } };
+    return { liveness: describeCronController(cronJob) };
   }
 
   /** Uses the evidence in IC-SB alone, for a zone whose SB cannot be read. */

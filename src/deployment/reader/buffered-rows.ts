@@ -7,7 +7,8 @@ import { SCHEMAS } from "#core/model/index";
 import { getOrCreate } from "#core/util/maps";
 import type { AnyRowSource } from "../state/deployment-state.ts";
 import { getTable } from "../state/deployment-state.ts";
-import type { ReplicaReader, ReplicatedDatabase } from "./deployment-replicas.ts";
+import type { ReplicaReader } from "./deployment-replicas.ts";
+import type { ReplicatedDatabase } from "./replicated-database.ts";
 
 /** The copies share their rows with the sources. Unlike snapshots, they keep their indexes after a change. */
 export class BufferedRows implements ReplicaReader {

@@ -1,11 +1,11 @@
 import type { Uuid } from "ovsdb-client-ts";
-import type { DeploymentClients } from "#core/connection/connection-pool";
 import { interruptibleSleep } from "#core/util/interruptible-sleep";
 import { getOrCreate } from "#core/util/maps";
 import type { ChangedRowIds } from "../state/database-id.ts";
 import type { TableSelection } from "../state/table-selection.ts";
-import type { DeploymentReplicasListener, ReplicatedDatabase } from "./deployment-replicas.ts";
+import type { ReplicaSource } from "./deployment-replicas.ts";
 import { DeploymentReplicas } from "./deployment-replicas.ts";
+import type { DeploymentReplicasListener, ReplicatedDatabase } from "./replicated-database.ts";
 
 /** How long to wait after a change. Any further changes during this time are delivered in the same batch. */
 const BATCH_WINDOW_MS = 300;
@@ -36,13 +36,13 @@ export class DeploymentWatcher {
    * for a watcher that can be idle for long.
    */
   constructor(
-    clients: DeploymentClients,
+    source: ReplicaSource,
     selection?: TableSelection,
     listsRows = true,
     listener?: DeploymentReplicasListener,
   ) {
     this.replicas = new DeploymentReplicas(
-      clients,
+      source,
       {
         rowChanged: (database, change) => {
           if (listsRows) this.#markChanged(database, change.table, change.uuid);

@@ -86,10 +86,15 @@ export class FetchPlanner implements FetchedRows {
   #restrictions: DatabaseLookups = {};
   #hasNewRestrictions = false;
 
-  constructor(database: DatabaseName, listUuids: FetchedRows["listUuids"]) {
+  /** @param tables the tables that start without rows */
+  constructor(
+    database: DatabaseName,
+    listUuids: FetchedRows["listUuids"],
+    tables = listPlannedTables(database),
+  ) {
     this.#database = database;
     this.listUuids = listUuids;
-    this.#tables = new Map(listPlannedTables(database).map((table) => [table, new Map()]));
+    this.#tables = new Map(tables.map((table) => [table, new Map()]));
   }
 
   /** Whether a later plan will replicate a whole table, even without further lookups. */

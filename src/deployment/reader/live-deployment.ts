@@ -2,7 +2,6 @@
 
 import { isDeepStrictEqual } from "node:util";
 import type { Change } from "ovsdb-client-ts";
-import type { DeploymentClients } from "#core/connection/connection-pool";
 import type { DatabaseName, RowSource, Schemas } from "#core/model/index";
 import { getOrCreate } from "#core/util/maps";
 import type { ProblemError } from "#core/util/problem";
@@ -15,13 +14,14 @@ import { uniteSelectors } from "../state/deployment-scope.ts";
 import { DeploymentState, findRows } from "../state/deployment-state.ts";
 import type { TableSelection } from "../state/table-selection.ts";
 import { BufferedRows } from "./buffered-rows.ts";
-import type { DeploymentReplicas, FetchLimits, ReplicatedDatabase } from "./deployment-replicas.ts";
+import type { DeploymentReplicas, ReplicaSource } from "./deployment-replicas.ts";
 import { DeploymentWatcher } from "./deployment-watcher.ts";
 import type { FetchPlan } from "./fetch-planner.ts";
 import { FetchPlanner } from "./fetch-planner.ts";
 import { isMostlyInterconnected } from "./interconnected-zones.ts";
 import type { Need } from "./need.ts";
 import { EVERYTHING, needInterconnection, ROUTE_TABLES } from "./need.ts";
+import type { FetchLimits, ReplicatedDatabase } from "./replicated-database.ts";
 import { isWorkloadChange } from "./workload-changes.ts";
 
 interface LiveDeploymentOptions extends FetchLimits {
@@ -72,7 +72,7 @@ export class LiveDeployment {
   #queue: Promise<unknown> = Promise.resolve();
 
   /** Starts to replicate the tables that belong to no routing domain. `read` fetches the other rows. */
-  constructor(clients: DeploymentClients, need: Need, options: LiveDeploymentOptions) {
+  constructor(source: ReplicaSource, need: Need, options: LiveDeploymentOptions) {
     this.#options = options;
     this.#tracker = new ScopeTracker((name, zone) => {
       const database = this.replicas.find(name, zone);
@@ -84,7 +84,7 @@ export class LiveDeployment {
       options.onStateChange?.(database);
       this.#requestSearch();
     };
-    this.watcher = new DeploymentWatcher(clients, options.tables, options.listsRows === true, {
+    this.watcher = new DeploymentWatcher(source, options.tables, options.listsRows === true, {
       rowChanged: (database, change) => this.#onRowChanged(database, change),
       loaded: onStateChange,
       stateChanged: onStateChange,
@@ -288,7 +288,7 @@ export class LiveDeployment {
     return getOrCreate(
       this.#planners,
       source,
-      () => new FetchPlanner(source.database, (table) => source.listUuids(table)),
+      () => new FetchPlanner(source.database, (table) => source.listUuids(table), source.partialTables),
     );
   }
 }

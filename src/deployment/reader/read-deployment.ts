@@ -24,7 +24,7 @@ import type { DumpDeploymentOptions, LivenessMode } from "./dump-deployment.ts";
 import { dumpDeployment, readWithLiveness } from "./dump-deployment.ts";
 import { LiveDeployment } from "./live-deployment.ts";
 import type { Need } from "./need.ts";
-import { needInterconnection, ROUTE_TABLES } from "./need.ts";
+import { EVERYTHING, needInterconnection, ROUTE_TABLES } from "./need.ts";
 
 /** Live databases. */
 interface ServerSource extends ConnectionLimits {
@@ -41,7 +41,7 @@ interface ServerSource extends ConnectionLimits {
 }
 
 /** The contents of files. */
-interface StoredSource {
+export interface StoredSource {
   readonly dumps: DeploymentDumps;
   /**
    * The loader that moved rows out of `dumps` while the snapshot was parsed. `Need.routePrefixes` does not
@@ -94,7 +94,8 @@ function rejectSplit(dumps: DeploymentDumps, { diagnosesSplit }: ServerSource): 
   }
 }
 
-function selectStoredRows(
+/** Selects the rows of a need from the contents of files. `whole` has all of their rows. */
+export function selectStoredRows(
   source: StoredSource,
   need: Need,
   whole = loadStoredRows(source, need),
@@ -112,7 +113,8 @@ function selectStoredRows(
   return selectStoredRows(source, wider, wider.routePrefixes === need.routePrefixes ? whole : undefined);
 }
 
-function loadStoredRows(source: StoredSource, { routePrefixes }: Need): DeploymentState {
+/** Decodes the contents of files. @throws ProblemError if a file has invalid rows */
+export function loadStoredRows(source: StoredSource, { routePrefixes }: Need = EVERYTHING): DeploymentState {
   const dumps = routePrefixes
     ? filterDeploymentDumps(source.dumps, selectRoutes(routePrefixes))
     : source.dumps;

@@ -3,7 +3,7 @@
 import type { Change } from "ovsdb-client-ts";
 import { symmetricDifference } from "#core/model/index";
 import { parsePortGroupSetName } from "#core/model/workloads/generated-address-sets";
-import type { ReplicatedDatabase } from "./deployment-replicas.ts";
+import type { ReplicatedDatabase } from "./replicated-database.ts";
 
 /** Checks whether a change concerns only VM ports, their bindings and hosts, or the members of their port groups. */
 export function isWorkloadChange(source: ReplicatedDatabase, change: Change): boolean {

@@ -263,7 +263,7 @@ export function readAttachment({ nb, zone, router }: AttachmentContext, ts: stri
       hints: [hint],
     });
   }
-  const txn = nb.replica.transaction();
+  const txn = nb.draft();
   ensureLocalSwitch(txn, ts);
   return findAttachment(txn, router, ts);
 }

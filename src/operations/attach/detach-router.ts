@@ -71,7 +71,7 @@ function planDetach(context: AttachmentContext, link: RouterLink, isDenied: bool
   if (isMissingSwitch(context, transit)) return planMissingSwitchDetach(context, link);
   const [removal, release] = planSwitchDetach(context, transit, link);
   if (!isDenied) return { edits: [removal, release] };
-  const planned = session.icNb.replica.transaction();
+  const planned = session.icNb.draft();
   release.fill(planned);
   return { edits: [removal], warnings: describeDeniedReservations(session, planned, () => false) };
 }

@@ -100,7 +100,7 @@ export async function planSwitchAttach(
   // Reserve the addresses first, so that a concurrent command cannot allocate them.
   const reservation = buildReservationEdit(context, ts, { wanted: networks, kept, port: ports?.switch.name });
   if (!isDenied) return { edits: [reservation, attachEdit], errors, warnings };
-  const planned = context.icNb.replica.transaction();
+  const planned = context.icNb.draft();
   reservation.fill(planned);
   const denied = describeDeniedReservations(session, planned, () => addresses.length > 0);
   return { edits: [attachEdit], errors, warnings: [...warnings, ...denied] };

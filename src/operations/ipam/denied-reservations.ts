@@ -16,9 +16,12 @@ const PROBE = {
   row: { name: "" },
 };
 
-/** Checks whether the server denies reservations to the session. Sends no request if IC-NB has no RBAC. */
-export async function isReservationDenied({ icNb, timeout }: ChangeSession): Promise<boolean> {
-  if (icNb.serverSchema?.tables.has("RBAC_Role") !== true) return false;
+/**
+ * Checks whether the server denies reservations to the session. Sends no request if IC-NB has no RBAC.
+ * A session on stored rows has no credentials, and plans as an administrator.
+ */
+export async function isReservationDenied({ icNb, timeout, storedState }: ChangeSession): Promise<boolean> {
+  if (storedState !== null || icNb.serverSchema?.tables.has("RBAC_Role") !== true) return false;
   const txn = icNb.replica.transaction();
   txn.operation(PROBE);
   const result = await txn.commit({ timeout });

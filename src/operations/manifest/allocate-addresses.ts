@@ -52,7 +52,7 @@ export function allocateAddresses(
   readonly warnings: Problem[];
 } {
   // This transaction is never committed. It shows the switches with the subnets that the manifests give them.
-  const planned = session.icNb.replica.transaction();
+  const planned = session.icNb.draft();
   edit.fill(planned);
   const allocator = new AddressAllocator(session, planned, manifests);
   const zones = requests.map((request) => ({
@@ -219,9 +219,7 @@ function listReleasedAddresses(session: ChangeSession, request: ZoneRequest): Ro
   const { zone, attachments, prune } = request;
   const view = session.deployment().loadedZones.get(zone)?.view;
   if (view === undefined) return [];
-  const obsolete = prune
-    ? listObsoleteAttachments(session.openZone("nb", zone).replica.transaction(), request)
-    : [];
+  const obsolete = prune ? listObsoleteAttachments(session.openZone("nb", zone).draft(), request) : [];
   return [
     ...obsolete.map(({ router, transitSwitch, port }) => ({
       transitSwitch,

@@ -313,7 +313,7 @@ function requireReadableZones(
 /** @throws ProblemError if the zone is unknown, or if its NB or SB cannot be read */
 function requireReadableZone(session: ChangeSession, zone: string): void {
   const names = [...session.deployment().zones.keys()];
-  const isKnown = names.includes(zone) || session.endpoints.zones.some(({ name }) => name === zone);
+  const isKnown = names.includes(zone) || session.deployment().dumps.zones.some(({ name }) => name === zone);
   if (!isKnown && findClosestMatch(zone, names) !== undefined)
     throw createUnknownNameError("zone", zone, names);
   const readable = listZoneScopes(session.deployment()).map((scope) => scope.zone);

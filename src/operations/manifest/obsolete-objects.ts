@@ -37,7 +37,7 @@ export function listObsoleteObjects(
   requests: readonly ZoneRequest[],
 ): ManifestObject[] {
   const inZones = requests.flatMap((request): ManifestObject[] => {
-    const txn = session.openZone("nb", request.zone).replica.transaction();
+    const txn = session.openZone("nb", request.zone).draft();
     return [
       ...listObsoleteAttachments(txn, request).map(
         ({ owner, port }) => ({ kind: "ports", name: port.name, owner }) as const,
@@ -48,7 +48,7 @@ export function listObsoleteObjects(
       ),
     ];
   });
-  return [...listObsoleteIcObjects(session.icNb.replica.transaction(), manifests), ...inZones];
+  return [...listObsoleteIcObjects(session.icNb.draft(), manifests), ...inZones];
 }
 
 /** Warns about the obsolete objects of a change that does not prune. */

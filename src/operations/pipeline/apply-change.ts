@@ -21,6 +21,7 @@ import { ComponentProbe, describeFault, isBlockingFault } from "./plan/probe-com
 import type { ApprovedPlan, ChangeOptions, ChangeResult, EditPlan } from "./plan/run-types.ts";
 import { isWaived, listUnusedWaivers, listWaivedZones, requireKnownWaivers } from "./plan/waivers.ts";
 import type { ChangeSession } from "./session/session.ts";
+import { createOfflineError } from "./session/stored-source.ts";
 import { describeEdit, getRowSignature } from "./simulate/describe-edit.ts";
 import { simulateEdit } from "./simulate/simulate-edit.ts";
 import { MoveGuard } from "./verify/move-guard.ts";
@@ -56,6 +57,7 @@ async function runPipeline(
   options: ChangeOptions,
 ): Promise<ChangeResult> {
   const { timeout = session.timeout, dryRun = false, allow = [], signal, reporter } = options;
+  requireWritable(session, options);
   // The result of the last refresh may lack a new zone, but the replicas always have the names of all zones.
   requireKnownWaivers(session.live.replicas.deployment(), allow);
   const probe = new ComponentProbe(session, { timeout, increment: !dryRun, signal });
@@ -115,6 +117,7 @@ export function applyUndo(
   reverseArgv: readonly string[],
   options: ChangeOptions,
 ): Promise<ChangeResult> {
+  requireWritable(session, options);
   const { database, zone } = edit;
   const warnings = [
     { zone, text: `the change is not validated, and does not take the writer lock: ${outage}` },
@@ -149,7 +152,8 @@ export function applyUndo(
           unknownZones: steps.length === 0 ? [] : [...deployment.zones.keys()],
           annotate: createNameAnnotator(deployment),
         };
-        return { ...plan, manualSteps: [], digest: computePlanDigest(plan, session.deployment()) };
+        const digest = computePlanDigest(plan, session.deployment());
+        return { ...plan, manualSteps: [], storedState: session.storedState, digest };
       },
       commit: (step, confirmLock) =>
         commitStep(session, step, options.timeout ?? session.timeout, confirmLock),
@@ -157,6 +161,10 @@ export function applyUndo(
     },
     options,
   );
+}
+
+function requireWritable({ storedState }: ChangeSession, { dryRun }: ChangeOptions): void {
+  if (storedState !== null && dryRun !== true) throw createOfflineError();
 }
 
 type ScopedRequest = Pick<ExpectedChange, "request" | "scope">;
@@ -242,6 +250,7 @@ async function preparePlan(
       errors: errors.map(annotateProblem),
       warnings: warnings.map(annotateProblem),
       manualSteps: request.manualSteps ?? [],
+      storedState: session.storedState,
       annotate,
       digest,
     },

@@ -23,8 +23,9 @@ export type {
 export { CHANGE_OPTIONS, ChangeError } from "./plan/run-types.ts";
 export { listSuspendedZones } from "./plan/validate.ts";
 export { getZoneWaiver, isWaived, listWaivedZones, REPLACE_MANIFEST_PREFIX } from "./plan/waivers.ts";
-export type { IcTableSelection, OpenDatabase } from "./session/session.ts";
+export type { IcTableSelection, OpenDatabase, SessionSettings } from "./session/session.ts";
 export { ChangeSession, SESSION } from "./session/session.ts";
+export type { StoredState } from "./session/stored-source.ts";
 export { summarizeForwarding } from "./simulate/deployment-forwarding.ts";
 export { isDefaultValue } from "./simulate/describe-edit.ts";
 export { SimulatedDeployment } from "./simulate/simulated-deployment.ts";

@@ -1,7 +1,6 @@
-import { isPresumedWorking } from "#core/connection/component-liveness";
+import { isOffline, isPresumedWorking } from "#core/connection/component-liveness";
 import type { Problem } from "#core/util/problem";
 import type { ZoneLiveness } from "#deployment/liveness/liveness";
-import { probeLiveness } from "#deployment/probes/probe-liveness";
 import { isDatabaseDump } from "#deployment/state/database-dump";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isPeer } from "#deployment/state/deployment-state";
@@ -43,6 +42,7 @@ export function createControllerCheck(
       return controller.cause === "stopped"
         ? NO_PROBLEMS
         : warn(`its controller is assumed to be stopped: its SB cannot be read, and it ${controller.text}`);
+    if (isOffline(controller)) return warn(`its controller ${controller.text}`);
     if (isZoneDown(session.deployment(), zone))
       return warn("its controller is assumed to be stopped: its NB and SB cannot be read");
     if (!hasSequenceNumbers(session))
@@ -57,8 +57,7 @@ export function createControllerCheck(
   };
 
   const probe = async (increment: boolean) => {
-    const { zones } = await probeLiveness(session.endpoints, {
-      pool: session.pool,
+    const { zones } = await session.probe({
       timeout,
       signal,
       increment,

@@ -2,7 +2,6 @@
 // expected to act on the change. They write to IC-SB if the controller is gone. When a zone is renamed, its
 // address reservations in IC-NB are updated.
 
-import { describeRelabeling } from "#core/connection/endpoints";
 import { isDrainReverted } from "#core/model/index";
 import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import { ADVERTISE_OPTION, CONTROLLER_MODE_KEY, DRAINED_OPTION, isTrue } from "#core/schema/keys/index";
@@ -323,7 +322,7 @@ export async function renameZone(
       warnings.push({
         zone: name,
         text: `write commands will refuse zone ${next} while it is configured under its old name`,
-        hints: [describeRelabeling(session.endpoints, name, next)],
+        hints: [session.describeRelabeling(name, next)],
       });
     if (!isRenamed)
       warnings.push({

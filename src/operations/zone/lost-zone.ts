@@ -6,7 +6,6 @@ import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import type { Route } from "#core/schema/ic-sb";
 import type { Problem } from "#core/util/problem";
 import { suggestArgv } from "#core/util/suggested-commands";
-import { probeLiveness } from "#deployment/probes/probe-liveness";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { ChangeOptions, ChangeRequest, ChangeSession } from "../pipeline/index.ts";
 
@@ -27,20 +26,10 @@ export async function isControllerResponding(
   zone: string,
   { dryRun, signal, timeout = session.timeout }: ChangeOptions,
 ): Promise<boolean> {
-  const { zones } = await probeLiveness(
-    { ...session.endpoints, zones: [] },
-    // With no awaited work, a response to the challenge counts even if nb_ic_cfg is not acknowledged.
-    {
-      pool: session.pool,
-      timeout,
-      signal,
-      increment: !dryRun,
-      zones: [zone],
-      gateways: [],
-      awaitedGateways: [],
-    },
-  );
-  return zones.some(({ controller }) => isPresumedWorking(controller));
+  // With no awaited work, a response to the challenge counts even if nb_ic_cfg is not acknowledged.
+  const options = { timeout, signal, increment: !dryRun, zones: [zone], gateways: [], awaitedGateways: [] };
+  const { zones } = await session.probe(options, true);
+  return zones.some((probed) => probed.zone === zone && isPresumedWorking(probed.controller));
 }
 
 /** Plans the deletion of a zone's routes from IC-SB. The zone keeps its ports, tunnel keys and addresses. */

@@ -21,7 +21,7 @@ import type { Problem } from "#core/util/problem";
 import { suggestCommand } from "#core/util/suggested-commands";
 import { summarizeNames } from "#core/util/summarize-names";
 import { isOwnershipKey, namesCreatorKey } from "#operations/manifest/ownership";
-import type { ChangeResult, EditPlan, EditStep, Verification } from "#operations/pipeline/index";
+import type { ChangeResult, EditPlan, EditStep, StoredState, Verification } from "#operations/pipeline/index";
 import { redactRow } from "#operations/pipeline/index";
 import { addHintTarget } from "../databases/ctl-target.ts";
 import { formatTransaction } from "../format/shell-command.ts";
@@ -59,6 +59,7 @@ export function describeResult({ status, plan, steps, verification }: ChangeResu
     paths,
     predictedFailure: plan.predictedFailure,
     unknownZones,
+    storedState: plan.storedState ?? undefined,
     errors: errors.map(toProblemJson),
     warnings: warnings.map(toProblemJson),
     verification:
@@ -66,6 +67,12 @@ export function describeResult({ status, plan, steps, verification }: ChangeResu
         ? undefined
         : { ...verification, findings: verification.findings.map(toProblemJson) },
   };
+}
+
+/** States that a plan was made on files, and how old they are. */
+export function formatStoredState({ kind, time }: StoredState): string {
+  const source = kind === "snapshot" ? "a snapshot taken" : "database files last written";
+  return `Planned against ${source} at ${toPrintable(time)}. Liveness was not tested.\n`;
 }
 
 /** Lists the databases that an unfinished change has and has not modified. */

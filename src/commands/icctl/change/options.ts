@@ -3,7 +3,7 @@
 import type { Command } from "commander";
 import { Option } from "commander";
 import type { EndpointOptions } from "#commands/shared/databases/endpoints";
-import { collectNames } from "#commands/shared/names";
+import { collectNames, collectValues } from "#commands/shared/names";
 import { parseSeconds } from "#commands/shared/seconds";
 import { addZoneEndpointOptions } from "../databases/zone-endpoint-options.ts";
 
@@ -23,9 +23,21 @@ export interface WriteOptions extends QueryOptions {
   readonly out?: string;
   readonly overwrite?: boolean;
   readonly plan?: string;
+  /** The files on which a dry run is planned. */
+  readonly from?: readonly string[];
 }
 
+/** Adds the options of a command that changes rows through the pipeline. */
 export function addWriteOptions(command: Command): Command {
+  return addLiveWriteOptions(command).option(
+    "--from <FILE>",
+    "With --dry-run, plan against a snapshot, OVSDB file or directory; repeatable",
+    collectValues,
+  );
+}
+
+/** Like `addWriteOptions`, for a command that needs the servers even for a dry run. */
+export function addLiveWriteOptions(command: Command): Command {
   addConfirmOptions(command).option("-v, --verbose", "Show all rows, effects and findings of a large change");
   return addPlanOptions(command.optionsGroup("Plan options:"));
 }

@@ -9,7 +9,7 @@ import { TerminationSignals } from "#commands/shared/termination-signals";
 import { toPrintable } from "#core/util/printable";
 import type { ChangeReporter, EditPlan, LockEvent } from "#operations/pipeline/index";
 import { promptConfirmation } from "./confirm.ts";
-import { formatPlan, formatProblems } from "./format.ts";
+import { formatPlan, formatProblems, formatStoredState } from "./format.ts";
 import { LockNotices } from "./lock-notices.ts";
 import type { WriteOptions } from "./options.ts";
 
@@ -73,6 +73,9 @@ export class TerminalReporter implements ChangeReporter {
       selectPalette(process.stdout, process.env, ctlTargets),
       selectPalette(process.stderr, process.env, ctlTargets),
     ]);
+    // The note is part of the plan, so that a reviewer who gets only standard output sees it.
+    if (plan.storedState !== null)
+      (json || omit === "all" ? printError : print)(formatStoredState(plan.storedState));
     if (!json && omit !== "all" && plan.steps.length > 0) print(formatPlan(plan, stdout, this.#options));
     if (!json && omit === undefined && plan.steps.length === 0)
       print(this.#hasWritten ? "No further changes.\n" : "No changes.\n");

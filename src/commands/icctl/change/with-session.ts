@@ -7,7 +7,8 @@ import { TerminalError } from "#commands/shared/output";
 import { showProgress } from "#commands/shared/progress";
 import { ProblemError } from "#core/util/problem";
 import type { DomainSelector } from "#deployment/state/deployment-scope";
-import type { IcTableSelection } from "#operations/pipeline/index";
+import { IncrementalLoader } from "#deployment/state/incremental-loader";
+import type { IcTableSelection, SessionSettings } from "#operations/pipeline/index";
 import { ChangeSession, listWaivedZones } from "#operations/pipeline/index";
 import { setUpV8 } from "#platform/v8-tuning";
 import { addHintTarget, getCtlTargets } from "../databases/ctl-target.ts";
@@ -38,14 +39,14 @@ export async function withChangeSession<T>(
   { isReadOnly = false, ...part }: SessionPart = {},
 ): Promise<T> {
   setUpV8();
-  const endpoints = await selectDeployment(options, options.dryRun === true || isReadOnly ? "read" : "write");
-  showProgress("Reading the databases");
-  const session = await ChangeSession.open(endpoints, {
-    ...getConnections(),
-    waivedZones: listWaivedZones(options.allow),
-    ...part,
-  });
-  const ctlTargets = getCtlTargets(endpoints, session.deployment());
+  const isWrite = options.dryRun !== true && !isReadOnly;
+  const settings = { ...getConnections(), waivedZones: listWaivedZones(options.allow), ...part };
+  const session = await (options.from === undefined
+    ? openLiveSession(options, isWrite, settings)
+    : openStoredSession(options.from, isWrite, settings));
+  const ctlTargets = session.storedState
+    ? { zones: [] }
+    : getCtlTargets(session.endpoints, session.deployment());
   try {
     return await work(session, ctlTargets);
   } catch (error) {
@@ -55,4 +56,29 @@ export async function withChangeSession<T>(
   } finally {
     await session.close();
   }
+}
+
+async function openLiveSession(
+  options: WriteOptions,
+  isWrite: boolean,
+  settings: SessionSettings,
+): Promise<ChangeSession> {
+  const endpoints = await selectDeployment(options, isWrite ? "write" : "read");
+  showProgress("Reading the databases");
+  return ChangeSession.open(endpoints, settings);
+}
+
+async function openStoredSession(
+  paths: readonly string[],
+  isWrite: boolean,
+  settings: SessionSettings,
+): Promise<ChangeSession> {
+  if (isWrite)
+    throw new CommandError("--from requires --dry-run, because files can be used only to plan a change", {
+      hints: ["to change the live databases, omit --from"],
+    });
+  showProgress("Reading the files");
+  const { readDumpFiles } = await import("../files/dump-files.ts");
+  const loader = new IncrementalLoader();
+  return ChangeSession.openStored({ dumps: await readDumpFiles(paths, false, loader), loader }, settings);
 }

@@ -155,7 +155,8 @@ export interface PlanStep {
 }
 
 /** A validated change and its predicted effects. */
-export interface ChangePlan extends Omit<EditPlan, "steps" | "manualSteps" | "annotate" | "digest"> {
+export interface ChangePlan
+  extends Omit<EditPlan, "steps" | "manualSteps" | "storedState" | "annotate" | "digest"> {
   /** Edits that change nothing are omitted. */
   readonly steps: readonly PlanStep[];
   /** The processes that must pass on the change. They have not been probed. */

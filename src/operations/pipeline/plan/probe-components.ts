@@ -2,7 +2,7 @@
 
 import { identifyComponentFault } from "#analysis/doctor/index";
 import type { ComponentLiveness } from "#core/connection/component-liveness";
-import { isPresumedWorking } from "#core/connection/component-liveness";
+import { isOffline, isPresumedWorking } from "#core/connection/component-liveness";
 import { joinKey } from "#core/model/index";
 import type { Problem } from "#core/util/problem";
 import { suggestArgv } from "#core/util/suggested-commands";
@@ -34,7 +34,7 @@ export async function probeComponents<C extends LocatedComponent>(
   // After a rename, the zone's name differs from its label and from its name in the plan.
   const listNames = ({ configIndex }: C) => [
     ...[...deployment.zones.keys()].filter((name) => deployment.getConfigIndex(name) === configIndex),
-    session.endpoints.zones[configIndex]?.name ?? "",
+    deployment.dumps.zones[configIndex]?.name ?? "",
   ];
   const { zones, icSb } = await session.probe({
     timeout,
@@ -94,7 +94,8 @@ export class ComponentProbe {
    * Returns the components that are not working or whose state is unknown.
    *
    * A gateway in an unknown state is omitted, because both possible causes are reported elsewhere. If it has
-   * no ovn-controller, its port remains unclaimed. Otherwise, the cause is the zone's ovn-northd.
+   * no ovn-controller, its port remains unclaimed. Otherwise, the cause is the zone's ovn-northd. A component
+   * that files say nothing about is omitted too, because the caller has chosen a plan without probes.
    */
   async findFaults(components: readonly InvolvedComponent[]): Promise<Probed[]> {
     const getKey = ({ configIndex, kind, chassis = "" }: LocatedComponent) =>
@@ -121,7 +122,7 @@ export class ComponentProbe {
       const result = this.#results.get(getKey(component));
       if (result === undefined || isPresumedWorking(result.liveness)) return [];
       const isIgnored = component.kind === "gateway" && result.liveness.state === "unknown";
-      return isIgnored ? [] : { ...component, ...result };
+      return isIgnored || isOffline(result.liveness) ? [] : { ...component, ...result };
     });
   }
 }

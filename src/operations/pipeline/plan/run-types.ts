@@ -8,6 +8,7 @@ import { is } from "#core/util/arguments";
 import type { Problem } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
 import type { NameAnnotator } from "#deployment/names/neutron-names";
+import type { StoredState } from "../session/stored-source.ts";
 import type { SimulatedEdit } from "../simulate/simulate-edit.ts";
 import type { DomainJoin } from "./domain-joins.ts";
 import type { PathImpact, RouterConnection } from "./path-effects.ts";
@@ -56,6 +57,8 @@ export interface EditPlan extends PreparedPlan<EditStep> {
   readonly warnings: readonly Problem[];
   /** Problems that remain after the change and that the operator must correct. */
   readonly manualSteps: readonly Problem[];
+  /** The stored rows on which the plan was made, without any test of liveness; null for the live databases. */
+  readonly storedState: StoredState | null;
   /** @internal */
   readonly annotate: NameAnnotator;
 }

@@ -8,6 +8,7 @@ import { DATABASE_OPTIONS, EndpointResolver } from "#core/connection/resolve-end
 import { DEFAULT_TIMEOUT_MS, requireValidTimeout } from "#core/connection/timeouts";
 import { is, requireArguments } from "#core/util/arguments";
 import { ProblemError } from "#core/util/problem";
+import type { DeploymentDumps } from "#deployment/state/deployment-state";
 import { ChangeSession } from "./session.ts";
 
 /**
@@ -28,6 +29,11 @@ export interface SessionOptions
   readonly zones?: Readonly<
     Record<string, { readonly nb: string; readonly sb: string; readonly tls?: TlsOptions }>
   >;
+  /**
+   * The contents of a snapshot, which replace the servers. The session then opens no connection, and allows only reads
+   * and dry runs. Liveness is taken from the snapshot.
+   */
+  readonly dumps?: DeploymentDumps;
   /** The time limit for each server response and for verification, in milliseconds. Default: 30,000. */
   readonly timeout?: number;
 }
@@ -50,6 +56,7 @@ const SESSION_OPTIONS = is.object<SessionOptions>({
       ),
     ),
   ),
+  dumps: is.defined(is.data),
   timeout: is.number,
 });
 
@@ -61,12 +68,20 @@ const SESSION_OPTIONS = is.object<SessionOptions>({
  * @example
  * await using configured = await openSession();
  * await using explicit = await openSession({ icNb, icSb, zones: { az1: { nb, sb } } });
+ * await using offline = await openSession({ dumps: (await readSnapshot(bytes)).dumps });
  */
 export async function openSession(options: SessionOptions = {}): Promise<ChangeSession> {
   requireArguments(arguments, { options: SESSION_OPTIONS });
   const { timeout = DEFAULT_TIMEOUT_MS, maxMessageSize } = options;
   requireValidTimeout(timeout);
   const isExplicit = (options.icNb ?? options.icSb ?? options.zones) !== undefined;
+  if (options.dumps !== undefined) {
+    if (isExplicit || options.config !== undefined)
+      throw new ProblemError("a session takes either dumps or the locations of databases, but not both", {
+        code: "invalid-argument",
+      });
+    return ChangeSession.openStored({ dumps: options.dumps }, { timeout });
+  }
   const endpoints = isExplicit ? toEndpoints(options) : new EndpointResolver(options).resolveDeployment();
   for (const { remotes, tls } of [endpoints.icNb, endpoints.icSb]) requireValidRemotes([remotes], tls);
   await requireUnambiguousDatabases(endpoints, { timeout, maxMessageSize });

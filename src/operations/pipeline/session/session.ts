@@ -1,39 +1,47 @@
 // The connections used by an operation that modifies databases. Reads and writes for a zone use the same
 // connection.
 
-import type { Replica } from "ovsdb-client-ts";
+import type { Replica, Transaction } from "ovsdb-client-ts";
 import { findDatabaseError } from "#core/connection/cluster-guard";
 import type { ConnectionLimits } from "#core/connection/connection-pool";
 import { ConnectionPool } from "#core/connection/connection-pool";
 import type { DeploymentEndpoints, ZoneEndpoints } from "#core/connection/endpoints";
-import { createUnconfiguredZoneError, listRemoteHints } from "#core/connection/endpoints";
+import { createUnconfiguredZoneError, describeRelabeling, listRemoteHints } from "#core/connection/endpoints";
 import { getResponseTimeout, RECONNECT_BACKOFF } from "#core/connection/timeouts";
 import { requireMatchingLabel } from "#core/connection/zone-name";
 import { suggestGateways } from "#core/model/gateways/gateways";
 import type { DatabaseName, RowSource, Schemas } from "#core/model/index";
 import { IC_DATABASES, SCHEMAS } from "#core/model/index";
 import type { DatabaseEdit } from "#core/model/tables/database-edit";
+import { copyDatabase } from "#core/sync/simulation/index";
 import { is, requireArguments } from "#core/util/arguments";
 import { getConnectionErrorCode } from "#core/util/connection-failures";
 import type { Hint } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
 import type { DeploymentLiveness } from "#deployment/liveness/liveness";
+import { recallLiveness, selectLockHolders } from "#deployment/liveness/stored-liveness";
 import { identifyControllers } from "#deployment/probes/identify-controllers";
 import type { LivenessOptions } from "#deployment/probes/probe-liveness";
 import { probeLiveness } from "#deployment/probes/probe-liveness";
+import type { StoredSource } from "#deployment/reader/index";
 import {
   EVERYTHING,
   findEndpoint,
   LiveDeployment,
+  loadStoredRows,
   needInterconnection,
   readDeployment,
+  selectStoredRows,
 } from "#deployment/reader/index";
+import { markIgnoredZones } from "#deployment/scope/ignored-zones";
 import { requireKnownDomains, restrictToDomains } from "#deployment/scope/select-domains";
 import type { DatabaseId } from "#deployment/state/database-id";
 import type { DomainSelector } from "#deployment/state/deployment-scope";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isPeer } from "#deployment/state/deployment-state";
 import type { TableSelection } from "#deployment/state/table-selection";
+import type { StoredState } from "./stored-source.ts";
+import { createOfflineError, describeStoredEndpoints, describeStoredState } from "./stored-source.ts";
 
 /** How long a database can take to catch up. The writer lock is held meanwhile, so other changes wait too. */
 const MAX_CATCH_UP_MS = 10_000;
@@ -42,9 +50,12 @@ const WAIVED_ZONE_GRACE_MS = 1000;
 
 /** A synchronized replica that an operation reads and writes. */
 export interface OpenDatabase<D extends DatabaseName> extends RowSource<Schemas[D]> {
+  /** @throws ProblemError if the session has only stored rows */
   readonly replica: Replica<Schemas[D]>;
-  /** The server that the replica is connected to. */
+  /** The server that the replica is connected to, or the source of the stored rows. */
   readonly remote: string;
+  /** Starts a transaction that only serves to plan edits, and is never committed. */
+  draft(): Transaction<Schemas[D]>;
 }
 
 /** The tables to read from the IC databases. */
@@ -60,7 +71,8 @@ export interface ReadOptions {
 
 const READ_OPTIONS = is.object<ReadOptions>({ routers: is.strings, everything: is.boolean });
 
-interface SessionSettings extends ConnectionLimits {
+/** @internal The limits of a session, and the part of the deployment that it reads. */
+export interface SessionSettings extends ConnectionLimits {
   /** If set, only these tables of the IC databases are read, and the zone databases are skipped. */
   readonly icTables?: IcTableSelection | undefined;
   /** The routing domains that are read until a change needs more. Default: the interconnection. */
@@ -76,11 +88,11 @@ interface SessionSettings extends ConnectionLimits {
  * reachable. `openSession` creates a session. The operations that change rows plan on its replicas; the RBAC
  * functions use only its connections to the IC databases.
  *
+ * A session on a snapshot has no connections, and allows only reads and dry runs.
+ *
  * @example const status = computeStatus(await session.read());
  */
 export class ChangeSession {
-  /** @internal */
-  readonly endpoints: DeploymentEndpoints;
   /** @internal */
   readonly live: LiveDeployment;
   /** @internal The time limit for each server response, in milliseconds. */
@@ -88,6 +100,9 @@ export class ChangeSession {
   /** @internal */
   readonly pool: ConnectionPool;
   readonly #ownsPool: boolean;
+  /** With stored rows, they only describe where those rows came from. */
+  readonly #endpoints: DeploymentEndpoints;
+  readonly #stored: DeploymentState | undefined;
   #isClosed = false;
   #state: DeploymentState;
 
@@ -95,19 +110,21 @@ export class ChangeSession {
   private constructor(
     endpoints: DeploymentEndpoints,
     { timeout, maxMessageSize, pool: shared, icTables, domains }: SessionSettings,
+    stored?: DeploymentState,
   ) {
-    this.endpoints = icTables === undefined ? endpoints : { ...endpoints, zones: [] };
+    this.#endpoints = icTables === undefined ? endpoints : { ...endpoints, zones: [] };
+    this.#stored = stored;
     this.timeout = timeout;
     const pool = shared ?? new ConnectionPool({ timeout, maxMessageSize, backoff: RECONNECT_BACKOFF });
     this.pool = pool;
     this.#ownsPool = shared === undefined;
     // Do not retry the first connection: an interactive command should fail at once.
-    const clients = pool.connect(this.endpoints);
+    const source = stored ?? pool.connect(this.#endpoints);
     const need = domains === undefined ? needInterconnection() : { domains, fallsBack: true };
     const tables = icTables && { ...icTables, nb: {}, sb: {} };
     // A zone that stops responding must not postpone a rollback in another zone by a whole timeout.
     const maxSilence = getResponseTimeout(timeout);
-    this.live = new LiveDeployment(clients, need, { pool, timeout, maxSilence, tables });
+    this.live = new LiveDeployment(source, need, { pool, timeout, maxSilence, tables });
     // A simulation cannot predict the records, so neither a plan nor its verification may depend on them.
     this.live.replicas.ignoresTunnelRecords = true;
     this.#state = this.live.replicas.snapshot();
@@ -141,6 +158,37 @@ export class ChangeSession {
       await session.close();
       throw error;
     }
+  }
+
+  /**
+   * @internal Opens a session on the contents of files. It never opens a connection.
+   *
+   * @throws ProblemError if the files lack an IC database or have invalid rows
+   */
+  static async openStored(source: StoredSource, settings: SessionSettings): Promise<ChangeSession> {
+    const { dumps } = source;
+    const stored = loadStoredRows({ ...source, dumps: settings.icTables ? { ...dumps, zones: [] } : dumps });
+    const session = new ChangeSession(describeStoredEndpoints(stored.dumps), settings, stored);
+    session.live.replicas.liveness = selectLockHolders(recallLiveness(stored));
+    await session.refresh();
+    if (settings.isIcOptional !== true) for (const database of IC_DATABASES) session.#open(database, null);
+    return session;
+  }
+
+  /**
+   * @internal The locations of the live databases. Every connection needs them, so a session on stored rows cannot
+   * connect to the remotes that a file names.
+   *
+   * @throws ProblemError if the session has only stored rows
+   */
+  get endpoints(): DeploymentEndpoints {
+    if (this.#stored !== undefined) throw createOfflineError();
+    return this.#endpoints;
+  }
+
+  /** @internal Null unless the session has only the rows of a snapshot or of database files. */
+  get storedState(): StoredState | null {
+    return this.#stored === undefined ? null : describeStoredState(this.#stored.dumps);
   }
 
   async #load(waivedZones: readonly string[]): Promise<void> {
@@ -177,9 +225,11 @@ export class ChangeSession {
   async read(options: ReadOptions = {}): Promise<DeploymentState> {
     requireArguments(arguments, { options: READ_OPTIONS });
     this.#requireOpen();
-    const { endpoints, timeout, pool } = this;
+    const { timeout, pool } = this;
     const need = options.everything ? EVERYTHING : needInterconnection({ routers: options.routers });
-    const deployment = await readDeployment({ endpoints, timeout, pool, diagnosesSplit: true }, need);
+    const deployment = this.#stored
+      ? markIgnoredZones(selectStoredRows(this.#stored, need, this.#stored))
+      : await readDeployment({ endpoints: this.endpoints, timeout, pool, diagnosesSplit: true }, need);
     // If the session was closed meanwhile, healthy databases appear to be unreachable.
     this.#requireOpen();
     requireKnownDomains(deployment, { routers: options.routers });
@@ -210,6 +260,13 @@ export class ChangeSession {
    */
   async catchUp(timeout: number): Promise<void> {
     this.#requireOpen();
+    if (this.#stored === undefined) await this.#catchUpReplicas(timeout);
+    this.live.dropUnneededRows();
+    await this.refresh();
+    void [this.icNb, this.icSb];
+  }
+
+  async #catchUpReplicas(timeout: number): Promise<void> {
     const { replicas } = this.live;
     const isLoaded = (zone: number) => replicas.find("sb", zone).getReplica("sb") !== null;
     const zones = this.endpoints.zones.map(({ name, sb }, i) => ({ name, sb: isLoaded(i) ? sb : null }));
@@ -217,14 +274,18 @@ export class ChangeSession {
       identifyControllers(zones, this.pool, timeout),
       ...replicas.databases.map((database) => this.catchUpDatabase(database, timeout)),
     ]);
-    this.live.dropUnneededRows();
-    await this.refresh();
-    void [this.icNb, this.icSb];
   }
 
-  /** @internal Runs the liveness analysis on the session's connections. */
-  probe(options: Omit<LivenessOptions, "pool">): Promise<DeploymentLiveness> {
-    return probeLiveness(this.endpoints, { ...options, pool: this.pool });
+  /**
+   * @internal Runs the liveness analysis on the session's connections. With stored rows, it returns the recorded
+   * results instead. The result can include components that were not requested.
+   *
+   * @param asPeers whether to probe the zones only through the IC databases
+   */
+  async probe(options: Omit<LivenessOptions, "pool">, asPeers = false): Promise<DeploymentLiveness> {
+    if (this.#stored !== undefined) return recallLiveness(this.#stored);
+    const { endpoints, pool } = this;
+    return probeLiveness(asPeers ? { ...endpoints, zones: [] } : endpoints, { ...options, pool });
   }
 
   /** @internal Waits until one replica contains the changes that were committed on other connections. */
@@ -277,14 +338,14 @@ export class ChangeSession {
   openZone<D extends "nb" | "sb">(database: D, zone: string): OpenDatabase<D> {
     const deployment = this.deployment();
     const index = deployment.getConfigIndex(zone);
-    if (this.endpoints.zones[index]?.[database] != null) return this.#open(database, index);
+    if (this.#endpoints.zones[index]?.[database] != null) return this.#open(database, index);
     // The zone may have been renamed, and the configuration may still use the old name as the zone's label.
     for (const name of deployment.zones.keys())
       if (this.getZoneEndpoints(name)?.name === zone) this.#requireMatchingLabel(name);
     // A zone that is configured through environment variables has no name until its NB has been read.
-    const local = this.endpoints.zones.findIndex(({ name }) => name === null);
+    const local = this.#endpoints.zones.findIndex(({ name }) => name === null);
     if (local >= 0) this.#open("nb", local);
-    if (!isPeer(deployment.zones.get(zone))) throw createUnconfiguredZoneError(zone, this.endpoints.zones);
+    if (!isPeer(deployment.zones.get(zone))) throw createUnconfiguredZoneError(zone, this.#endpoints.zones);
     const hints: Hint[] = [
       {
         parts: [
@@ -336,7 +397,12 @@ export class ChangeSession {
 
   /** @internal Returns the configured endpoints of the zone whose `NB_Global.name` is `zone`. */
   getZoneEndpoints(zone: string): ZoneEndpoints | undefined {
-    return this.endpoints.zones[this.deployment().getConfigIndex(zone)];
+    return this.#endpoints.zones[this.deployment().getConfigIndex(zone)];
+  }
+
+  /** @internal Describes how to change a zone's label. */
+  describeRelabeling(label: string, name: string): string {
+    return describeRelabeling(this.#endpoints, label, name);
   }
 
   /**
@@ -347,7 +413,7 @@ export class ChangeSession {
     const { name: label = null, nb = null } = this.getZoneEndpoints(zone) ?? {};
     if (label === null) return;
     const [global] = this.#open("nb", this.deployment().getConfigIndex(zone)).table("NB_Global");
-    requireMatchingLabel(this.endpoints, { label, name: global?.name ?? "", remotes: nb?.remotes ?? "" });
+    requireMatchingLabel(this.#endpoints, { label, name: global?.name ?? "", remotes: nb?.remotes ?? "" });
   }
 
   /** The replicas of a closed session keep their last rows, which must not be reported as current. */
@@ -358,21 +424,30 @@ export class ChangeSession {
   #open<D extends DatabaseName>(database: D, zone: number | null): OpenDatabase<D> {
     this.#requireOpen();
     const replicated = this.live.replicas.find(database, zone);
-    const replica = replicated.getReplica(database);
-    if (replica === null) {
+    if (!replicated.isLoaded) {
       const { lastError: cause } = replicated;
       const reason = cause?.message ?? `no response within ${this.timeout / 1000} s`;
-      const label = zone === null ? null : this.endpoints.zones[zone]?.name;
+      const label = zone === null ? null : this.#endpoints.zones[zone]?.name;
       const owner = zone === null ? "" : label == null ? " of the local zone" : ` of zone ${label}`;
       throw new ProblemError(`cannot read ${SCHEMAS[database].name}${owner}: ${reason}`, {
         code: cause === null ? "timeout" : getConnectionErrorCode(reason),
-        hints: listRemoteHints(findEndpoint(this.endpoints, replicated), reason),
+        hints: listRemoteHints(findEndpoint(this.#endpoints, replicated), reason),
         ...(cause && { cause }),
       });
     }
     const rows = replicated.rows(database);
     const remote = replicated.dumpResult.remote ?? "";
-    return { replica, remote, table: (name) => rows.table(name), serverSchema: rows.serverSchema };
+    const replica = replicated.getReplica(database);
+    return {
+      get replica() {
+        if (replica === null) throw createOfflineError();
+        return replica;
+      },
+      remote,
+      table: (name) => rows.table(name),
+      serverSchema: rows.serverSchema,
+      draft: () => (replica ?? copyDatabase(database, rows)).transaction(),
+    };
   }
 }
 

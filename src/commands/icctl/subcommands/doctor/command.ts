@@ -156,7 +156,6 @@ function selectChecks({ check = DOCTOR_CHECKS, skip = [], config, verbose = fals
 }
 
 async function fix(options: Options): Promise<FixResult> {
-  if (options.from !== undefined) throw new CommandError("--fix cannot be used with --from");
   const { runFixes } = await import("./fix.ts");
   return runFixes({ ...selectChecks(options), domains: toDomainSelector(options) }, options);
 }

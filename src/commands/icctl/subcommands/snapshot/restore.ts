@@ -1,6 +1,6 @@
 import { Command } from "commander";
 import type { WriteOptions } from "#commands/icctl/change/options";
-import { addWriteOptions } from "#commands/icctl/change/options";
+import { addLiveWriteOptions } from "#commands/icctl/change/options";
 import { runInSession } from "#commands/icctl/change/run-change";
 import { readSnapshotFile } from "#commands/icctl/files/dump-files";
 import { CommandError } from "#commands/shared/index";
@@ -24,7 +24,7 @@ export function restoreCommand(): Command {
     .argument("<FILE>", "Snapshot file")
     .option("--table <TABLES>", "Restore only these tables; repeatable, comma-separated", collectNames)
     .option("--except <ZONES>", "Do not restore these zones; repeatable, comma-separated", collectNames);
-  return addWriteOptions(command).action((file: string, options: RestoreCommandOptions) =>
+  return addLiveWriteOptions(command).action((file: string, options: RestoreCommandOptions) =>
     runSubcommand("snapshot restore", () => runRestore(file, options)),
   );
 }
