@@ -143,6 +143,7 @@ export type { ReservationResult, ReservationSpec } from "./ipam/reservations.ts"
 export { listAllocations, releaseAddresses, reserveAddresses } from "./ipam/reservations.ts";
 export type { ApplyManifestOptions, ApplyManifestResult } from "./manifest/apply-manifest.ts";
 export { applyManifest } from "./manifest/apply-manifest.ts";
+export type { Drift } from "./manifest/drift.ts";
 export { exportManifest } from "./manifest/export.ts";
 export type {
   AttachmentManifest,
@@ -171,6 +172,7 @@ export { ChangeError } from "./pipeline/plan/run-types.ts";
 export type { SessionOptions } from "./pipeline/session/open-session.ts";
 export { openSession } from "./pipeline/session/open-session.ts";
 export type { ChangeSession, ReadOptions } from "./pipeline/session/session.ts";
+export type { StoredState } from "./pipeline/session/stored-source.ts";
 export type { RbacPlan, RbacStep } from "./rbac/change.ts";
 export { disableRbac } from "./rbac/disable.ts";
 export type { RbacVerdict } from "./rbac/drift.ts";

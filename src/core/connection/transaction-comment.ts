@@ -38,7 +38,7 @@ export function withChangeComment<R>(change: CommentedChange, work: () => R): R 
 /**
  * Returns the comment for a transaction that is about to be sent. It has one line, and no password of a URL.
  *
- * @example getTransactionComment(); // "ovn-icctl: detach az1/lr1 ts1 (user alice as root, host h1, plan 5b1f…)"
+ * @example getTransactionComment(); // "ovn-icctl: detach az1/lr1 ts1 (user ops as root, host h1, plan 5b1f…)"
  */
 export function getTransactionComment(): string {
   const change = currentChange.getStore();

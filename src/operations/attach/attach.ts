@@ -162,6 +162,8 @@ export interface AttachResult {
   readonly routerPort: Uuid<"Logical_Router_Port">;
   readonly switchPort: Uuid<"Logical_Switch_Port">;
   readonly isNew: boolean;
+  /** Whether the port had no gateways, and has got the suggested ones. */
+  readonly usesSuggested: boolean;
 }
 
 /**
@@ -191,13 +193,19 @@ export function ensureAttachment(txn: NbTransaction, spec: AttachmentSpec): Atta
   for (const [option, value] of spec.options)
     if (value === null) txn.removeKey("Logical_Router_Port", routerPort, "options", option);
     else txn.setKey("Logical_Router_Port", routerPort, "options", option, value);
-  setPortGateways(txn, attachment.router._uuid, routerPort, spec);
+  const gateways = setPortGateways(txn, attachment.router._uuid, routerPort, spec);
   // A router that is already attached may deliberately use only static routes.
   if (spec.routes && isNew)
     for (const { _uuid, options } of txn.rows("NB_Global"))
       for (const option of [ADVERTISE_OPTION.name, LEARN_OPTION.name])
         if (!options.has(option)) txn.setKey("NB_Global", _uuid, "options", option, "true");
-  return { router: attachment.router._uuid, routerPort, switchPort, isNew };
+  return {
+    router: attachment.router._uuid,
+    routerPort,
+    switchPort,
+    isNew,
+    usesSuggested: gateways === spec.suggested,
+  };
 }
 
 function addRouterPort(
@@ -281,19 +289,21 @@ export function addSwitchPort(
  * chassis nor an HA chassis group, `suggested` is used instead. Setting gateway chassis clears the HA chassis
  * group, which would otherwise take precedence. The router's NAT rules stay on their current ports. The
  * caller must call `applyGatewayDrains` later in the same transaction.
+ *
+ * @returns the list that was applied, or null if the port keeps its gateways
  */
 export function setPortGateways(
   txn: NbTransaction,
   router: Uuid<"Logical_Router">,
   uuid: Uuid<"Logical_Router_Port">,
   spec: Pick<AttachmentSpec, "gateways" | "suggested">,
-): void {
+): readonly GatewayPriority[] | null {
   const port = txn.get("Logical_Router_Port", uuid);
-  if (port === undefined) return;
+  if (port === undefined) return null;
   const now = port.gateway_chassis.flatMap((gatewayUuid) => txn.get("Gateway_Chassis", gatewayUuid) ?? []);
   const hasSome = now.length > 0 || (port.ha_chassis_group ?? null) !== null;
   const gateways = spec.gateways ?? (hasSome ? null : spec.suggested);
-  if (gateways === null) return;
+  if (gateways === null) return null;
   if (gateways.length > 0) pinNatRules(txn, router, uuid);
   const { left, kept, missing } = diffGateways(now, gateways);
   if (left.length > 0) txn.mutate("Logical_Router_Port", uuid, "gateway_chassis", "delete", left);
@@ -305,6 +315,7 @@ export function setPortGateways(
   }
   if ((port.ha_chassis_group ?? null) !== null)
     txn.update("Logical_Router_Port", uuid, { ha_chassis_group: null });
+  return gateways;
 }
 
 /**

@@ -102,6 +102,11 @@ function listExclusiveRouters(
   );
 }
 
+/** Selects the claims of the objects that belong to their manifest after a change. */
+export function selectOwnedClaims(claims: readonly Claim[], adopts: boolean): Claim[] {
+  return classifyClaims(claims).adoptable.filter(({ owner }) => adopts || owner !== undefined);
+}
+
 /** Reports the listed objects that have no owner and can be adopted. */
 export function findUnownedObjects(claims: readonly Claim[]): Problem[] {
   const { count, subject } = summarizeObjects(

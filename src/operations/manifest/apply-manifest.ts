@@ -22,12 +22,14 @@ import type {
   Detachment,
 } from "../pipeline/index.ts";
 import { applyChange, CHANGE_OPTIONS, listZoneScopes, SESSION } from "../pipeline/index.ts";
-import { findSharedGroupErrors, findUnownedObjects, planAdoption } from "./adoption.ts";
+import { findSharedGroupErrors, findUnownedObjects, planAdoption, selectOwnedClaims } from "./adoption.ts";
 import { allocateAddresses } from "./allocate-addresses.ts";
 import { planIcApply, planIcPrune } from "./apply-ic.ts";
 import type { ZoneRequest } from "./apply-zone.ts";
 import { listDesiredAttachments, planChassisGroupPrune, planZoneApply } from "./apply-zone.ts";
 import { listClaims, requireDistinctNames } from "./claims.ts";
+import type { Drift } from "./drift.ts";
+import { findDrift } from "./drift.ts";
 import { findExistingPort, findRouter } from "./existing-ports.ts";
 import type { LocatedProblem } from "./location.ts";
 import { ManifestError, withLocation } from "./location.ts";
@@ -67,6 +69,8 @@ const APPLY_OPTIONS = is.object<ApplyManifestOptions>({
 export interface ApplyManifestResult extends ChangeResult {
   /** The names of the other manifests that `reportOtherOwners` has found, sorted. Empty without that option. */
   readonly otherOwners: readonly string[];
+  /** The differences that the change leaves as they are. Each is also a warning of the plan. */
+  readonly drift: readonly Drift[];
 }
 
 /**
@@ -92,14 +96,17 @@ export async function applyManifest(
   try {
     requireDistinctNames(manifests);
     let otherOwners: string[] = [];
+    let drift: readonly Drift[] = [];
     const build = async () => {
       const isDenied = await isReservationDenied(session);
       await addManifestRows(session, manifests);
       if (options.reportOtherOwners) otherOwners = listOtherOwners(session.deployment(), manifests);
-      return buildRequest(session, manifests, options, { isDenied, otherOwners });
+      const request = buildRequest(session, manifests, options, { isDenied, otherOwners });
+      ({ drift } = request);
+      return request;
     };
     const result = await applyChange(session, build, options);
-    return { ...result, otherOwners };
+    return { ...result, otherOwners, drift };
   } catch (error) {
     if (!(error instanceof ManifestError) || options.locate === undefined) throw error;
     throw new ProblemError(`${options.locate(...error.location)}: ${error.message}`, {
@@ -149,7 +156,7 @@ function buildRequest(
   shared: readonly Manifest[],
   options: ApplyManifestOptions,
   { isDenied, otherOwners }: { readonly isDenied: boolean; readonly otherOwners: readonly string[] },
-): ChangeRequest {
+): ChangeRequest & Pick<ApplyManifestResult, "drift"> {
   const { prune = false, adopt = false } = options;
   const deployment = session.deployment();
   const { zones: selected } = options;
@@ -189,7 +196,6 @@ function buildRequest(
     requireKnownReferences(manifests, request, view);
     errors.push(findAttachmentErrors(request, state));
     warnings.push(findDrainWarnings(request, view));
-    if (options.dryRun) warnings.push(findUnmanagedOptions(request, view));
     const addsPort = attachments.some((attachment) => findExistingPort(view, attachment) === undefined);
     (addsPort ? portAdditions : filterChanges).push(request);
   }
@@ -209,7 +215,22 @@ function buildRequest(
   warnings.push(adoption?.warnings ?? findUnownedObjects(claims));
   if (prune) warnings.push(findUnusedNames(deployment, manifests));
   warnings.push(allocation.warnings, describeOtherOwners(otherOwners, selected));
+  const owned = selectOwnedClaims(claims, adopt);
+  if (options.dryRun) warnings.push(findUnmanagedOptions(deployment, requests, owned));
+  const { locate } = options;
+  const drift = findDrift({
+    deployment,
+    planned,
+    requests,
+    zones: selected,
+    claims,
+    owned,
+    otherOwners,
+    locate,
+  });
+  warnings.unshift(drift);
   return {
+    drift,
     edits: [icEdit, ...zones.map(planZoneApply), ...(adoption?.edits ?? []), ...deletions],
     errors: [
       ...errors.flat().map((error) => addSourceHint(error, options)),

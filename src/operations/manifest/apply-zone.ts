@@ -1,4 +1,5 @@
 /** Plans the NB edits for a zone of the manifests: options, HA chassis groups and router attachments. */
+
 import type { Transaction, Uuid } from "ovsdb-client-ts";
 import type { GatewayPriority, Schemas } from "#core/model/index";
 import { groupByKeys, joinKey } from "#core/model/index";
@@ -11,6 +12,7 @@ import { diffGateways } from "../attach/gateways.ts";
 import { pinNatRules } from "../attach/nat-rules.ts";
 import { getDefaultPortNames } from "../attach/port-names.ts";
 import { applyGatewayDrains, setConfiguredPriority } from "../gateway/gateway-drain.ts";
+import { recordChosenGateways } from "./chosen-gateways.ts";
 import type { ManifestLocation } from "./location.ts";
 import { ManifestError, withLocation } from "./location.ts";
 import type { AttachmentManifest, ChassisPriorities, ZoneManifest } from "./manifest.ts";
@@ -155,6 +157,7 @@ function applyAttachment(
       { code: "already-exists" },
     );
   const defaults = getDefaultPortNames(zone, routerRow, transitSwitch);
+  const suggested = groupName === undefined ? rotateGateways(defaultGateways, index) : [];
   const result = ensureAttachment(txn, {
     router,
     transitSwitch,
@@ -164,13 +167,15 @@ function applyAttachment(
     networks: spec.networks ?? null,
     mac: spec.mac ?? null,
     gateways: priorities === undefined ? null : toGateways(priorities),
-    suggested: groupName === undefined ? rotateGateways(defaultGateways, index) : [],
+    suggested,
     options: new Map(),
     routes: false,
     requestsKey,
   });
   if (result.isNew)
     txn.setKey("Logical_Switch_Port", result.switchPort, "external_ids", CREATOR_KEY.name, owner);
+  if (priorities !== undefined || groupName !== undefined) recordChosenGateways(txn, result.routerPort, []);
+  else if (result.usesSuggested) recordChosenGateways(txn, result.routerPort, suggested);
   if (groupName !== undefined) {
     const [group] = txn.find("HA_Chassis_Group", "name", groupName);
     if (group === undefined)

@@ -18,6 +18,7 @@ import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-s
 import { findTagRuleErrors } from "../attach/attach-checks.ts";
 import type { ZoneRequest } from "./apply-zone.ts";
 import { locateAttachment } from "./apply-zone.ts";
+import type { Claim } from "./claims.ts";
 import { findExistingPort, findRouter, listAttachedPorts } from "./existing-ports.ts";
 import type { LocatedProblem } from "./location.ts";
 import type { KeyValues, Manifest, ZoneManifest } from "./manifest.ts";
@@ -142,13 +143,32 @@ function listNewKeys(declared: KeyValues = {}, current?: ReadonlyMap<string, str
 
 /**
  * Reports route options that are set in the database but are neither listed in the manifests nor owned by any
- * manifest. The function checks the routers and ports that the manifests list.
+ * manifest. The function checks the routers that the manifests list, and the listed ports that they do not own.
+ * `findDrift` checks the owned ports.
  *
  * It checks NB_Global only if a manifest describes the whole zone. Such a manifest has `options` for the
  * zone, and either omits `routers` or lists every attached router. For example, a manifest that lists the
  * routers of only one of several tenants does not count.
+ *
+ * @param owned the objects that the manifests own
  */
-export function findUnmanagedOptions({ zone, specs, attachments }: ZoneRequest, view: ZoneView): Problem[] {
+export function findUnmanagedOptions(
+  { loadedZones }: DeploymentState,
+  requests: readonly ZoneRequest[],
+  owned: readonly Claim[],
+): Problem[] {
+  const uuids = new Set(owned.map(({ row }) => row.uuid));
+  return requests.flatMap((request) => {
+    const view = loadedZones.get(request.zone)?.view;
+    return view === undefined ? [] : findZoneOptions(request, view, uuids);
+  });
+}
+
+function findZoneOptions(
+  { zone, specs, attachments }: ZoneRequest,
+  view: ZoneView,
+  owned: ReadonlySet<string>,
+): Problem[] {
   const sections = [...specs.values()];
   const coversZone = ({ options, routers }: ZoneManifest) =>
     options !== undefined &&
@@ -174,9 +194,10 @@ export function findUnmanagedOptions({ zone, specs, attachments }: ZoneRequest, 
       return row === undefined ? [] : { subject: `router ${name}`, row, declared };
     }),
     ...attachments.flatMap((attachment) => {
-      const row = findExistingPort(view, attachment)?.routerPort;
-      const declared = listKeys([attachment.spec.options]);
-      return row === undefined ? [] : { subject: `port ${row.name}`, row, declared };
+      const port = findExistingPort(view, attachment);
+      if (port === undefined || owned.has(port.switchPort._uuid)) return [];
+      const { routerPort: row } = port;
+      return { subject: `port ${row.name}`, row, declared: listKeys([attachment.spec.options]) };
     }),
   ];
   const isSetByDrain = (key: string) => key === ADVERTISE_OPTION.name && isDrained(view);

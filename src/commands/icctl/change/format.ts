@@ -20,6 +20,7 @@ import { toPrintable } from "#core/util/printable";
 import type { Problem } from "#core/util/problem";
 import { suggestCommand } from "#core/util/suggested-commands";
 import { summarizeNames } from "#core/util/summarize-names";
+import type { Drift } from "#operations/manifest/drift";
 import { isOwnershipKey, namesCreatorKey } from "#operations/manifest/ownership";
 import type { ChangeResult, EditPlan, EditStep, StoredState, Verification } from "#operations/pipeline/index";
 import { redactRow } from "#operations/pipeline/index";
@@ -47,7 +48,8 @@ function describeStep(step: EditStep): StepReport {
 }
 
 /** Returns the body of the JSON output, which is also the format of a saved plan. */
-export function describeResult({ status, plan, steps, verification }: ChangeResult): object {
+export function describeResult(result: ChangeResult & { readonly drift?: readonly Drift[] }): object {
+  const { status, plan, steps, verification, drift } = result;
   const { digest, domainJoins, connections, impact, paths, unknownZones, errors, warnings } = plan;
   return {
     status,
@@ -62,6 +64,7 @@ export function describeResult({ status, plan, steps, verification }: ChangeResu
     storedState: plan.storedState ?? undefined,
     errors: errors.map(toProblemJson),
     warnings: warnings.map(toProblemJson),
+    drift: drift?.map(({ kind, manifest, zone, port, text }) => ({ kind, manifest, zone, port, text })),
     verification:
       verification === null
         ? undefined

@@ -79,8 +79,8 @@ test.each<[string, ZoneManifest, FixtureMutation[], string[]]>([
   ["belongs to a manifest", attach("lr1", "ts1"), [ownTag], []],
   ["is on a port that is not listed", attach("lr1", "ts2"), [], []],
 ])("a port's route option that %s has the listed warnings", (_, section, mutations, texts) => {
-  const { view } = requireZone(buildState([setPort(TAG), ...mutations]));
-  expect(listTexts(findUnmanagedOptions(buildRequest({ red: section }), view))).toEqual(texts);
+  const state = buildState([setPort(TAG), ...mutations]);
+  expect(listTexts(findUnmanagedOptions(state, [buildRequest({ red: section })], []))).toEqual(texts);
 });
 
 test("a drain hides only ic-route-adv from the omitted options, and only a drain delays it", () => {
@@ -90,9 +90,9 @@ test("a drain hides only ic-route-adv from the omitted options, and only a drain
         options: { "ic-route-adv": "false", "ovn-ic-drained": "true" },
       }),
   ]);
-  expect(
-    listTexts(findUnmanagedOptions(buildRequest({ red: { options: {} } }), requireZone(drained).view)),
-  ).toEqual(["ic-route-learn=true on NB_Global is not in the manifest"]);
+  expect(listTexts(findUnmanagedOptions(drained, [buildRequest({ red: { options: {} } })], []))).toEqual([
+    "ic-route-learn=true on NB_Global is not in the manifest",
+  ]);
   const request = buildRequest({ red: { options: { "ic-route-adv": true } }, blue: {} });
   expect(
     [drained, buildState()].map((state) => findDrainWarnings(request, requireZone(state).view).length),

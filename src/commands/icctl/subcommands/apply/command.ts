@@ -4,7 +4,8 @@ import { addWriteOptions } from "#commands/icctl/change/options";
 import { runOperation } from "#commands/icctl/change/run-change";
 import { withChangeSession } from "#commands/icctl/change/with-session";
 import { zoneOption } from "#commands/shared/names";
-import { EXIT_STATUS, runSubcommand } from "#commands/shared/output";
+import { EXIT_STATUS, print, runSubcommand } from "#commands/shared/output";
+import { formatCountedNoun } from "#core/util/counted-noun";
 import { applyManifest } from "#operations/manifest/index";
 
 interface ApplyOptions extends WriteOptions {
@@ -32,9 +33,12 @@ async function runApply(paths: readonly string[], options: ApplyOptions): Promis
     const { result, exitStatus } = await runOperation("apply", { ...options, ctlTargets }, (run) =>
       applyManifest(session, manifests, { ...run, ...sourceOptions, ...(zones && { zones }), prune, adopt }),
     );
-    // If a manifest's file was deleted, its objects remain, and the plan does not delete them. They are still
-    // a difference between the files and the databases, so a dry run with --prune must not exit with status
-    // 0.
-    return options.dryRun && prune && result.otherOwners.length > 0 ? EXIT_STATUS.findings : exitStatus;
+    const { drift, otherOwners } = result;
+    if (drift.length > 0 && options.json !== true)
+      print(`Drift: ${formatCountedNoun(drift.length, "difference")} that apply does not change.\n`);
+    // The plan changes neither the drift nor the objects of a manifest whose file was deleted. They are still
+    // differences between the files and the databases, so a dry run with --prune must not exit with status 0.
+    const differs = drift.length > 0 || otherOwners.length > 0;
+    return options.dryRun && prune && differs ? EXIT_STATUS.findings : exitStatus;
   });
 }

@@ -1,0 +1,240 @@
+import { expect, test } from "vitest";
+import type { DatabaseEdit } from "#core/model/tables/database-edit";
+import { attachRouter } from "#operations/attach/attach-router";
+import type { ApplyManifestOptions } from "#operations/manifest/apply-manifest";
+import type { Manifest } from "#operations/manifest/index";
+import { applyManifest } from "#operations/manifest/index";
+import type { AttachmentManifest } from "#operations/manifest/manifest";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
+import {
+  addIc,
+  addSwitchPorts,
+  combine,
+  setRouterPort,
+  setSwitchPort,
+} from "#test/harness/analysis/fixture-mutations";
+import { addChassis } from "#test/unit/deployment/gateway-mutations";
+import type { PlannedDeployment } from "./planned-deployment.ts";
+import { addRouter, usePlannedDeployments } from "./planned-deployment.ts";
+
+const createDeployment = usePlannedDeployments();
+
+const ownedBy = (name: string) => ({ external_ids: { "ovn-ic-apply": name } });
+const ownSwitch =
+  (columns = {}): FixtureMutation =>
+  (fixture) =>
+    fixture.set("ic.nb", "Transit_Switch", "ts1", { ...ownedBy("red"), ...columns });
+/** The manifest owns ts1 and the port of az1. The port of az2 has no owner. */
+const OWNED = combine(ownSwitch(), setSwitchPort(1, "ts1-az1", ownedBy("red")));
+
+const attach = (router: string, port: AttachmentManifest | null = null) => ({
+  routers: { [router]: { transit_switches: { ts1: port } } },
+});
+const ONLY_AZ1: Manifest = {
+  version: 1,
+  name: "red",
+  transit_switches: { ts1: null },
+  zones: { az1: attach("lr1") },
+};
+const withPort = (port: AttachmentManifest | null): Manifest => ({
+  ...ONLY_AZ1,
+  zones: { az1: attach("lr1", port), az2: attach("lr2") },
+});
+const BOTH = withPort(null);
+
+async function listDrift(
+  deployment: PlannedDeployment,
+  manifest: Manifest | Manifest[],
+  more: ApplyManifestOptions = {},
+) {
+  const { result, plan } = await deployment.run((session, options) =>
+    applyManifest(session, manifest, { ...options, ...more }),
+  );
+  expect(plan.warnings.map(({ text }) => text)).toEqual(
+    expect.arrayContaining(result.drift.map(({ text }) => text)),
+  );
+  return result.drift.map(({ kind, zone, port }) => `${kind} ${zone} ${port}`);
+}
+
+const UNLISTED = ["unlisted-port az2 ts1-az2"];
+const NEUTRON = { external_ids: { "neutron:router_name": "r" } };
+const BLUE = setSwitchPort(2, "ts1-az2", ownedBy("blue"));
+const DIRECTORY = { reportOtherOwners: true };
+const BLUE_MANIFEST: Manifest = { version: 1, name: "blue", zones: { az2: attach("lr2") } };
+
+test.each<[string, FixtureMutation[], Manifest | Manifest[], ApplyManifestOptions, string[]]>([
+  ["no manifest lists", [], ONLY_AZ1, {}, UNLISTED],
+  ["the manifest lists", [], BOTH, {}, []],
+  ["another manifest of the change lists", [], [ONLY_AZ1, BLUE_MANIFEST], DIRECTORY, []],
+  ["the manifest shares", [], { ...ONLY_AZ1, transit_switches: { ts1: { shared: true } } }, {}, []],
+  ["is outside the selected zones", [], ONLY_AZ1, { zones: ["az1"] }, []],
+  ["is obsolete", [setSwitchPort(2, "ts1-az2", ownedBy("red"))], ONLY_AZ1, DIRECTORY, []],
+  ["a platform has marked", [setSwitchPort(2, "ts1-az2", NEUTRON)], ONLY_AZ1, {}, []],
+  ["a platform has marked on the router", [setRouterPort(2, "lr2-ts1", NEUTRON)], ONLY_AZ1, {}, []],
+  ["belongs to a manifest without a file", [BLUE], ONLY_AZ1, DIRECTORY, UNLISTED],
+  ["belongs to a manifest that was not passed", [BLUE], ONLY_AZ1, {}, []],
+  ["belongs to an ignored manifest", [BLUE], { ...ONLY_AZ1, ignore_owners: ["bl*"] }, DIRECTORY, []],
+  ["is on the switch of another manifest", [ownSwitch(ownedBy("blue"))], ONLY_AZ1, {}, []],
+  ["has no router", [addSwitchPorts(1, "ts1", { name: "vm" })], BOTH, {}, ["unlisted-port az1 vm"]],
+  [
+    "is withdrawn",
+    [addSwitchPorts(1, "ts1", { name: "old", enabled: false, external_ids: { "interconn-withdrawn": "x" } })],
+    BOTH,
+    {},
+    [],
+  ],
+])("a port that %s has the listed drift", async (_, mutations, manifest, options, drift) => {
+  expect(await listDrift(await createDeployment(OWNED, ...mutations), manifest, options)).toEqual(drift);
+});
+
+test("a switch without an owner has drift only once it is adopted", async () => {
+  const deployment = await createDeployment();
+  expect(await listDrift(deployment, ONLY_AZ1)).toEqual([]);
+  expect(await listDrift(deployment, ONLY_AZ1, { adopt: true })).toEqual(UNLISTED);
+});
+
+test("the port of a peer is no drift, but that of an unreadable zone is", async () => {
+  const deployment = await createDeployment(OWNED);
+  deployment.unreachable = ["az2.nb"];
+  expect(await listDrift(deployment.reset(OWNED), ONLY_AZ1)).toEqual(UNLISTED);
+  deployment.configuredZones = ["az1"];
+  expect(await listDrift(deployment.reset(OWNED), ONLY_AZ1)).toEqual([]);
+});
+
+test("a port that IC-NB declares is reported once, unless it is listed or belongs to a peer", async () => {
+  const columns = { chassis: "gw2", addresses: ["0a:00:00:00:00:09 169.254.100.9"] };
+  const deployment = await createDeployment(
+    OWNED,
+    addIc("ic.nb", "Transit_Switch_Port", { name: "vm", ...columns }),
+    ownSwitch({ ports: ["vm"] }),
+  );
+  expect(await listDrift(deployment, BOTH)).toEqual(["unlisted-port null vm"]);
+  const listed = { ...BOTH, transit_switches: { ts1: { ports: { vm: columns } } } };
+  expect(await listDrift(deployment, listed)).toEqual([]);
+  deployment.unreachable = ["az2.nb"];
+  expect(await listDrift(deployment, ONLY_AZ1)).toEqual(["unlisted-port null vm", ...UNLISTED]);
+  deployment.configuredZones = ["az1"];
+  expect(await listDrift(deployment, ONLY_AZ1)).toEqual([]);
+});
+
+const FILTER = { "ic-route-filter-learn": "10.0.2.0/24" };
+const SET_FILTER = setRouterPort(1, "lr1-ts1", { options: { ...FILTER, gateway_mtu: "1400" } });
+
+test.each<[string, FixtureMutation, AttachmentManifest | null, string[]]>([
+  ["an unlisted filter", SET_FILTER, null, ["unlisted-option az1 lr1-ts1"]],
+  ["a listed filter", SET_FILTER, { options: FILTER }, []],
+  ["a filter that the manifest removes", SET_FILTER, { options: { "ic-route-filter-learn": null } }, []],
+  [
+    "a filter that the manifest no longer lists",
+    setRouterPort(1, "lr1-ts1", {
+      options: FILTER,
+      external_ids: { "ovn-ic-apply:options:ic-route-filter-learn": "red" },
+    }),
+    null,
+    [],
+  ],
+  ["a filter on a port without an owner", setRouterPort(2, "lr2-ts1", { options: FILTER }), null, []],
+  [
+    "a disabled router port",
+    setRouterPort(1, "lr1-ts1", { enabled: false }),
+    null,
+    ["disabled-port az1 lr1-ts1"],
+  ],
+  [
+    "a disabled switch port",
+    setSwitchPort(1, "ts1-az1", { enabled: false }),
+    null,
+    ["disabled-port az1 ts1-az1"],
+  ],
+  ["an enabled port", setRouterPort(1, "lr1-ts1", { enabled: true }), null, []],
+  ["a disabled port without an owner", setRouterPort(2, "lr2-ts1", { enabled: false }), null, []],
+])("%s has the listed drift, which remains after the change", async (_, mutation, port, drift) => {
+  const deployment = await createDeployment(OWNED, mutation);
+  expect(await listDrift(deployment, withPort(port))).toEqual(drift);
+  expect(await listDrift(deployment, withPort(port))).toEqual(drift);
+});
+
+const NEW_TENANT = (port: AttachmentManifest | null = null): Manifest => ({
+  version: 1,
+  name: "new",
+  transit_switches: { ts2: null },
+  zones: { az1: { routers: { red: { transit_switches: { ts2: port } } } } },
+});
+const LOST = ["lost-gateway az1 lrp-red-ts2"];
+const AWKWARD_NAME = "gw,1:7";
+
+function removeGateways(...names: string[]): DatabaseEdit<"nb"> {
+  return {
+    database: "nb",
+    zone: "az1",
+    fill: (txn) => {
+      const removed = [...txn.rows("Gateway_Chassis")].filter((row) => names.includes(row.chassis_name));
+      for (const { _uuid } of txn.find("Logical_Router_Port", "name", "lrp-red-ts2"))
+        txn.mutate(
+          "Logical_Router_Port",
+          _uuid,
+          "gateway_chassis",
+          "delete",
+          removed.map((row) => row._uuid),
+        );
+    },
+  };
+}
+
+async function createTenant(port: AttachmentManifest | null = null) {
+  const deployment = await createDeployment(addRouter("az1", "red"), addChassis(AWKWARD_NAME, "registered"));
+  expect(await listDrift(deployment, NEW_TENANT(port))).toEqual([]);
+  expect(await listDrift(deployment, NEW_TENANT(port))).toEqual([]);
+  await deployment.edit(removeGateways(AWKWARD_NAME));
+  return deployment;
+}
+
+test("a lost gateway is drift until the port has it again, and its repair keeps the active gateway first", async () => {
+  const deployment = await createTenant();
+  const { result } = await deployment.run((session, options) =>
+    applyManifest(session, NEW_TENANT(), options),
+  );
+  expect(result).toMatchObject({ status: "unchanged", drift: [{ kind: "lost-gateway", manifest: "new" }] });
+  const repair = "attach az1/red ts2 --router-port lrp-red-ts2 --gateway gw1:20 --gateway".split(" ");
+  expect(result.drift[0]?.hints?.[0]).toMatchObject({ argv: ["ovn-icctl", ...repair, `${AWKWARD_NAME}:19`] });
+  const gateways = ["gw1", AWKWARD_NAME].map((chassis, i) => ({ chassis, priority: 20 - i }));
+  await deployment.run((session, options) =>
+    attachRouter(session, { zone: "az1", router: "red", transit: "ts2", gateways }, options),
+  );
+  expect(await listDrift(deployment, NEW_TENANT())).toEqual([]);
+});
+
+test("listing the gateways replaces the recorded choice", async () => {
+  const deployment = await createTenant();
+  expect(await listDrift(deployment, NEW_TENANT())).toEqual(LOST);
+  expect(await listDrift(deployment, NEW_TENANT({ gateway_chassis: { gw1: 20 } }))).toEqual([]);
+  expect(await listDrift(deployment, NEW_TENANT())).toEqual([]);
+});
+
+test("gateways that the manifest has listed are not recorded as a choice", async () => {
+  const deployment = await createTenant({ gateway_chassis: { gw1: 20, [AWKWARD_NAME]: 10 } });
+  expect(await listDrift(deployment, NEW_TENANT())).toEqual([]);
+});
+
+test("a chassis that is no longer a gateway is not missed", async () => {
+  const deployment = await createTenant();
+  const demote: DatabaseEdit<"sb"> = {
+    database: "sb",
+    zone: "az1",
+    fill: (txn) => {
+      for (const { _uuid } of txn.find("Chassis", "name", AWKWARD_NAME))
+        txn.removeKey("Chassis", _uuid, "other_config", "is-interconn");
+    },
+  };
+  await deployment.edit(demote);
+  expect(await listDrift(deployment, NEW_TENANT())).toEqual([]);
+});
+
+test("a port without any gateway gets a new choice instead of drift", async () => {
+  const deployment = await createTenant();
+  await deployment.edit(removeGateways("gw1"));
+  expect(await listDrift(deployment, NEW_TENANT())).toEqual([]);
+  expect(deployment.getAttachment("az1", "red", "ts2")).toMatchObject({
+    gateway_chassis: { gw1: expect.any(Number), [AWKWARD_NAME]: expect.any(Number) },
+  });
+});
