@@ -26,6 +26,8 @@ const VOLATILE_PATTERNS: readonly [RegExp, string][] = [
   [/\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(\.\d+)?Z?/g, "TIME"],
   [/\d+(\.\d+)? (ms|s|KiB|kB)\b/g, "SIZE"],
   [/\/tmp\/[\w./-]+/g, "PATH"],
+  [/^record \d+/gm, "RECORD"],
+  [/\(user .+, host .+, plan [0-9a-f]{64}\)/g, "AUTHOR"],
   // Port keys depend on the order in which the controllers register their ports.
   [/(?<=keys: datapath \d+, port )\d+/g, "KEY"],
   // Progress lines appear only if the wait exceeds a second.
