@@ -1,4 +1,5 @@
 import type { DecidingRow } from "#core/model/index";
+import { networkKey } from "#core/net/prefix";
 import { requireArguments } from "#core/util/arguments";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { DEPLOYMENT, withMemoization } from "#deployment/state/deployment-state";
@@ -23,7 +24,10 @@ export interface ListedRoute {
   /** null if the zone's databases are unavailable. */
   readonly router: string | null;
   readonly state: RouteState;
+  /** The prefix as it is stored, including host bits, such as `10.0.1.1/24`. */
   readonly prefix: string;
+  /** The canonical prefix without host bits, such as `10.0.1.0/24`. Equal to `prefix` if that is invalid. */
+  readonly network: string;
   /**
    * The route's next hop in IC-SB; null if unknown. For a route that is not advertised, this is the next hop
    * that would be advertised.
@@ -83,6 +87,7 @@ function toListedRoute(
     router,
     state: getRouteState(step),
     prefix,
+    network: networkKey(prefix),
     nexthop: route?.nexthop || null,
     origin,
     transitSwitch,

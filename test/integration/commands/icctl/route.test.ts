@@ -11,6 +11,10 @@ test("route shows where a route is filtered, and its fix lets the route through"
   expect(learned).toMatchObject({ status: 0, stderr: "" });
   expect(learned.stdout).toMatch(/^10\.0\.1\.7 \(10\.0\.1\.0\/24\) is learned by az2\/lr1\.\n/);
 
+  const listed = await runOvnIc(sandbox, "route", "list", "--prefix=10.0.1.0/24", "--json");
+  expect(parseJsonOutput(listed.stdout)).toMatchObject({
+    routes: Array(2).fill({ prefix: "10.0.1.1/24", network: "10.0.1.0/24" }),
+  });
   expect((await runOvnIc(sandbox, "route", "list", "--prefix=10.0.1.0/24")).stdout).toMatch(
     /^1 route, 2 instances: .*\n\nPREFIX .*\n(10\.0\.1\.0\/24 +169\.254\.100\.1 .*\n){2}$/,
   );

@@ -4,7 +4,7 @@ import { formatCause } from "#commands/icctl/format/route-explanation";
 import type { TerminalPalette } from "#commands/shared/colors";
 import { formatShortTable } from "#commands/shared/format/table";
 import type { Prefix } from "#core/net/prefix";
-import { compareAddresses, networkKey, parseNetwork, prefixContains } from "#core/net/prefix";
+import { compareAddresses, parseNetwork, prefixContains } from "#core/net/prefix";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { compareNatural } from "#core/util/natural-order";
 
@@ -64,12 +64,11 @@ export function formatRouteList(
     getRank(a) - getRank(b) || compareNatural(a.transitSwitch, b.transitSwitch);
   const sorted = isComplete ? instances : instances.toSorted(compare);
   const rows = sorted.map((instance) => {
-    const { zone, router, state, prefix, nexthop, origin, transitSwitch, from } = instance;
-    const name = networkKey(prefix);
-    routes.add(`${name} ${from} ${getDomainName(transitSwitch)}`);
+    const { zone, router, state, network, nexthop, origin, transitSwitch, from } = instance;
+    routes.add(`${network} ${from} ${getDomainName(transitSwitch)}`);
     const details = formatDetails(instance);
     return [
-      name,
+      network,
       nexthop || "-",
       zone,
       annotate(router ?? "?"),

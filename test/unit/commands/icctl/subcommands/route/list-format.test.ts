@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import type { ListedRoute } from "#analysis/explain/index";
 import { formatRouteList, sortRoutes } from "#commands/icctl/subcommands/route/list-format";
 import { PLAIN_PALETTE } from "#commands/shared/colors";
+import { networkKey } from "#core/net/prefix";
 import { parsePrefixList } from "#core/net/prefix-list";
 
 const advertised = (prefix: string): ListedRoute => ({
@@ -9,6 +10,7 @@ const advertised = (prefix: string): ListedRoute => ({
   router: "lr1",
   state: "advertised",
   prefix,
+  network: networkKey(prefix),
   nexthop: "169.254.100.1",
   origin: "connected",
   transitSwitch: "ts1",
