@@ -2,6 +2,7 @@
 export { assembleTopology, buildTopology } from "./build-topology.ts";
 export { filterTopology } from "./filter.ts";
 export type {
+  ObjectOwner,
   Topology,
   TopologyPort,
   TransitDatapath,

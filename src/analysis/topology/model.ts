@@ -56,6 +56,13 @@ export interface TopologyZone extends TopologyElement {
   readonly gateways: readonly TopologyGateway[];
 }
 
+/**
+ * The manifest that has created or adopted an object, or else the platform that has marked it. The kind is `unknown`
+ * if the database with these marks was not read.
+ */
+export type ObjectOwner =
+  { readonly kind: "manifest" | "platform"; readonly name: string } | { readonly kind: "none" | "unknown" };
+
 /** A zone's port on a transit switch or transit router. */
 export interface TopologyPort extends TopologyElement {
   /** The port's unique name in IC-SB. */
@@ -80,6 +87,8 @@ export interface TopologyPort extends TopologyElement {
   readonly active: PortGateway | null;
   /** The port's other gateways, highest priority first; null if the zone's databases are unavailable. */
   readonly standby: readonly PortGateway[] | null;
+  /** Set by `addOwners`. */
+  readonly owner?: ObjectOwner;
 }
 
 /** A transit switch or a transit router. */
@@ -88,6 +97,8 @@ export interface TransitDatapath extends TopologyElement {
   readonly name: string;
   readonly key: number | null;
   readonly ports: readonly TopologyPort[];
+  /** Set by `addOwners`. */
+  readonly owner?: ObjectOwner;
   /** Present if the routing domain has a fault of its own, as opposed to the fault of a zone. */
   readonly fault?: { readonly state: HealthState; readonly text: string };
 }

@@ -11,6 +11,7 @@ import { CommandError } from "#commands/shared/index";
 import { zoneOption } from "#commands/shared/names";
 import { EXIT_STATUS, print, printJson, runSubcommand } from "#commands/shared/output";
 import { requireKnownNames } from "#core/util/known-names";
+import { addOwners } from "#operations/inventory/topology-owners";
 
 const FORMATS = ["tree", "dot", "mermaid", "svg", "html"] as const;
 type Format = (typeof FORMATS)[number] | "json";
@@ -48,7 +49,7 @@ async function topology(options: TopologyOptions): Promise<number> {
     all.zones.map(({ name }) => name),
   );
   const wanted = zone === undefined ? all : filterTopology(all, zone);
-  await PRINTERS[format](wanted, options);
+  await PRINTERS[format](addOwners(deployment, wanted), options);
   return reportUnreadableDatabases("topology", deployment.dumps, EXIT_STATUS.ok);
 }
 

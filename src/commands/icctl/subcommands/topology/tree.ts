@@ -1,4 +1,4 @@
-import type { Topology, TopologyPort, TransitDatapath } from "#analysis/topology/index";
+import type { ObjectOwner, Topology, TopologyPort, TransitDatapath } from "#analysis/topology/index";
 import { describeActiveGateway, describeStandbyGateways, NO_ACTIVE_GATEWAY } from "#analysis/topology/index";
 import type { HealthState } from "#analysis/topology/model";
 import { describePortRouter, indexTransitStates } from "#analysis/topology/model";
@@ -29,8 +29,14 @@ export function renderTree(
   const omitted = topology.transits.length - transits.length;
   const routes = countRoutesByPort(topology);
   const getState = indexTransitStates(topology.tenants);
+  // Without any manifest or platform, the same label on each line would only lengthen the tree.
+  const showsOwners = topology.transits.some((transit) =>
+    [transit, ...transit.ports].some(({ owner }) => owner !== undefined && "name" in owner),
+  );
+  const describe = ({ owner }: Pick<TopologyPort, "owner">) =>
+    showsOwners && owner ? [describeOwner(owner)] : [];
   const rows = transits.map(({ ports }) =>
-    ports.map((port) => formatPortCells(port, routes.get(port.name) ?? 0, findings)),
+    ports.map((port) => formatPortCells(port, routes.get(port.name) ?? 0, describe(port), findings)),
   );
   const widths = measureColumns(rows.flat(), palette);
   const trees = transits.map((transit, i) => {
@@ -44,7 +50,9 @@ export function renderTree(
         .join("  ");
       return `${palette.dim(n === all.length - 1 ? "└─" : "├─")} ${line.trimEnd()}`;
     });
-    return [formatTransitHeader(transit, getState(transit), palette), ...branches].join("\n");
+    return [formatTransitHeader(transit, getState(transit), describe(transit), palette), ...branches].join(
+      "\n",
+    );
   });
   const joined = new Set(topology.transits.flatMap(({ ports }) => ports.map(({ zone }) => zone)));
   const hasAllPorts = describeUnavailableIc(topology.unavailable) === null;
@@ -91,16 +99,23 @@ function formatSummary({ zones, transits, routes, unavailable }: Topology): stri
 function formatTransitHeader(
   { kind, name, ports }: TransitDatapath,
   state: HealthState,
+  owner: readonly string[],
   palette: TerminalPalette,
 ): string {
   const details = [
     ...(kind === "router" ? ["transit router"] : []),
+    ...owner,
     ...(ports.length === 0 ? ["no ports"] : []),
   ];
   const label = state === "failed" ? palette.failed("FAILED") : palette.warning(state);
   const heading =
     palette.heading(toPrintable(name)) + (state === "healthy" || state === "peer" ? "" : `  ${label}`);
-  return details.length === 0 ? heading : `${heading}  ${palette.dim(details.join(", "))}`;
+  return details.length === 0 ? heading : `${heading}  ${palette.dim(toPrintable(details.join(", ")))}`;
+}
+
+function describeOwner(owner: ObjectOwner): string {
+  if ("name" in owner) return `${owner.kind} ${owner.name}`;
+  return owner.kind === "none" ? "no owner" : "owner unknown";
 }
 
 function countRoutesByPort({ routes }: Topology): Map<string, number> {
@@ -110,7 +125,12 @@ function countRoutesByPort({ routes }: Topology): Map<string, number> {
   return counts;
 }
 
-function formatPortCells(port: TopologyPort, routes: number, findings: Topology["findings"]): string[] {
+function formatPortCells(
+  port: TopologyPort,
+  routes: number,
+  owner: readonly string[],
+  findings: Topology["findings"],
+): string[] {
   const { zone, addresses } = port;
   const codes = new Set(port.findings.flatMap((index) => findings[index]?.code ?? []));
   return [
@@ -120,6 +140,7 @@ function formatPortCells(port: TopologyPort, routes: number, findings: Topology[
     describeActiveGateway(port),
     describeStandbyGateways(port),
     formatCountedNoun(routes, "route"),
+    ...owner,
     [...codes].join(" "),
   ].map((cell) => toPrintable(cell));
 }
