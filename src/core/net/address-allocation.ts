@@ -19,20 +19,40 @@ export function rankNetworksByUsage(addresses: readonly Prefix[]): Prefix[] {
 
 /** Returns the lowest free host address of a network, or null if there is none. */
 export function findLowestFreeAddress(network: Prefix, isTaken: (address: Prefix) => boolean): Prefix | null {
-  const length = network.family === 4 ? 32 : 128;
-  const isInNetwork = (address: Prefix) => prefixContains(network, { ...address, length });
-  // Both addresses of a /31 or /127 are usable.
-  const isPointToPoint = network.length === length - 1;
-  for (let host = isPointToPoint ? 0 : 1; ; host++) {
+  for (let host = isPointToPoint(network) ? 0 : 1; ; host++) {
     const address = addHostOffset(network, host);
-    // The last address of an IPv4 network is the broadcast address.
-    if (
-      !isInNetwork(address) ||
-      (network.family === 4 && !isPointToPoint && !isInNetwork(addHostOffset(network, host + 1)))
-    )
-      return null;
+    if (!isAssignable(network, address)) return null;
     if (!isTaken(address)) return address;
   }
+}
+
+/** Checks whether a network contains an address. The prefix length of the address is ignored. */
+export function containsHost(network: Prefix, address: Prefix): boolean {
+  return prefixContains(network, { ...address, length: getAddressBits(address) });
+}
+
+/** Checks whether a port can get an address of a network. The network and broadcast addresses are excluded. */
+export function isAssignable(network: Prefix, address: Prefix): boolean {
+  if (!containsHost(network, address)) return false;
+  if (isPointToPoint(network)) return true;
+  const isBroadcast = network.family === 4 && !containsHost(network, addHostOffset(address, 1));
+  return !isBroadcast && !isSameAddress(address, network);
+}
+
+/** Returns the number of addresses for which `isAssignable` is true. */
+export function countAssignable(network: Prefix): bigint {
+  const size = 1n << BigInt(getAddressBits(network) - network.length);
+  if (isPointToPoint(network)) return size;
+  return size - (network.family === 4 && size > 1n ? 2n : 1n);
+}
+
+/** Checks for a /31 or /127, both of whose addresses are usable. */
+function isPointToPoint(network: Prefix): boolean {
+  return network.length === getAddressBits(network) - 1;
+}
+
+function getAddressBits({ family }: Prefix): number {
+  return family === 4 ? 32 : 128;
 }
 
 /** Returns the highest free host address of a network, or null if there is none. */

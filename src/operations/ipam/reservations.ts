@@ -9,21 +9,14 @@ import type { TransitSwitch } from "#core/schema/ic-nb";
 import { is, requireArguments } from "#core/util/arguments";
 import { buildCreationHint } from "#core/util/known-names";
 import { toPrintable } from "#core/util/printable";
-import type {
-  ChangeOptions,
-  ChangeResult,
-  ChangeSession,
-  IcTableSelection,
-  OpenDatabase,
-} from "../pipeline/index.ts";
+import type { DeploymentRows } from "#deployment/state/deployment-state";
+import type { ChangeOptions, ChangeResult, ChangeSession, IcTableSelection } from "../pipeline/index.ts";
 import { applyChange, CHANGE_OPTIONS, SESSION } from "../pipeline/index.ts";
 import type { AddressAllocation } from "./address-pool.ts";
 import { AddressPool, deriveMac } from "./address-pool.ts";
 
-interface OpenIcDatabases {
-  readonly icNb: OpenDatabase<"icNb">;
-  readonly icSb: OpenDatabase<"icSb">;
-}
+/** The rows of the IC databases, from a session or from a state. */
+export type IcRows = Pick<DeploymentRows, "icNb" | "icSb">;
 
 /**
  * Returns a transit switch and its address pool.
@@ -32,7 +25,7 @@ interface OpenIcDatabases {
  * @throws PreconditionError if the switch does not exist
  */
 export function requireAddressPool(
-  { icNb, icSb }: OpenIcDatabases,
+  { icNb, icSb }: IcRows,
   name: string,
   unregistered: readonly string[] = [],
 ): { readonly ts: TransitSwitch; readonly pool: AddressPool } {
@@ -151,7 +144,15 @@ export function listAllocations(
   transitSwitch: string,
 ): { readonly networks: readonly string[]; readonly allocations: readonly AddressAllocation[] } {
   requireArguments(arguments, { session: SESSION, transitSwitch: is.name });
-  const { pool } = requireAddressPool(session, transitSwitch);
+  return listSwitchAllocations(session, transitSwitch);
+}
+
+/** Like `listAllocations`, for rows that need not come from servers. */
+export function listSwitchAllocations(
+  rows: IcRows,
+  transitSwitch: string,
+): ReturnType<typeof listAllocations> {
+  const { pool } = requireAddressPool(rows, transitSwitch);
   const allocations = [...pool.allocations].sort((a, b) => {
     const [left, right] = [parsePrefix(a.address), parsePrefix(b.address)];
     // Sort invalid addresses last. They can result from manual edits of the database.

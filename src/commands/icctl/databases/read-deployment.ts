@@ -38,13 +38,19 @@ export interface DeploymentWithTargets {
   readonly ctlTargets: CtlTargets | undefined;
 }
 
+/** Creates the option `--from`. */
+export function fromOption(): Option {
+  return new Option("--from <FILE>", "Read a snapshot, OVSDB file or directory; repeatable").argParser(
+    collectValues,
+  );
+}
+
 /**
  * Adds the options that select the data source. If `live` is true, the command reads only live databases and
  * has no `--from` option.
  */
 export function addDeploymentOptions(command: Command, live = false): Command {
-  if (!live)
-    command.option("--from <FILE>", "Read a snapshot, OVSDB file or directory; repeatable", collectValues);
+  if (!live) command.addOption(fromOption());
   command.addOption(
     new Option("--timeout <SECONDS>", "Time limit for each read; 0 disables it")
       .argParser(parseSeconds)

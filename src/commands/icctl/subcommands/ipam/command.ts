@@ -4,17 +4,11 @@ import { addQueryOptions, addWriteOptions } from "#commands/icctl/change/options
 import { runInSession, runOperation } from "#commands/icctl/change/run-change";
 import { withChangeSession } from "#commands/icctl/change/with-session";
 import type { CtlTargets } from "#commands/shared/colors";
-import { formatTextTable } from "#commands/shared/format/table";
 import { EXIT_STATUS, print, printJson, runSubcommand } from "#commands/shared/output";
-import { toPrintable } from "#core/util/printable";
 import { resolveTransitName } from "#deployment/names/transit-names";
-import {
-  IPAM_TABLES,
-  listAllocations,
-  releaseAddresses,
-  reserveAddresses,
-} from "#operations/ipam/reservations";
+import { IPAM_TABLES, releaseAddresses, reserveAddresses } from "#operations/ipam/reservations";
 import type { ChangeOptions, ChangeSession } from "#operations/pipeline/index";
+import { ipamListCommand } from "./list.ts";
 
 interface IpamOptions extends WriteOptions {
   readonly owner?: string;
@@ -26,9 +20,6 @@ export function ipamCommand(): Command {
     .argument("<TS>", "Transit switch")
     .option("--owner <OWNER>", "Owner of the reservation; the same owner always gets the same addresses")
     .option("--dry-run", "Print the addresses without reserving them, and exit 2");
-  const list = new Command("list")
-    .description("List the addresses in use and their owners")
-    .argument("<TS>", "Transit switch");
   const free = new Command("free")
     .description("Release a reservation")
     .argument("<TS>", "Transit switch")
@@ -39,11 +30,7 @@ export function ipamCommand(): Command {
         runSubcommand("ipam next", () => runNext(name, options)),
       ),
     )
-    .addCommand(
-      addQueryOptions(list).action((name: string, options: IpamOptions) =>
-        runSubcommand("ipam list", () => runList(name, options)),
-      ),
-    )
+    .addCommand(ipamListCommand())
     .addCommand(
       addWriteOptions(free).action((name: string, what: string, options: IpamOptions) =>
         runSubcommand("ipam free", () => runFree(name, what, options)),
@@ -67,28 +54,6 @@ async function runNext(ts: string, options: IpamOptions): Promise<number> {
   if (options.json === true) printJson("ipam next", { transitSwitch, addresses, mac });
   else print(`${[mac, ...addresses].join(" ")}\n`);
   return options.dryRun === true ? EXIT_STATUS.findings : EXIT_STATUS.ok;
-}
-
-async function runList(ts: string, options: IpamOptions): Promise<number> {
-  const list = async (session: ChangeSession) => {
-    const name = resolveTransitName(session.deployment(), ts);
-    return { name, ...listAllocations(session, name) };
-  };
-  const { name, networks, allocations } = await withChangeSession(options, list, {
-    icTables: IPAM_TABLES,
-    isReadOnly: true,
-  });
-  if (options.json === true) printJson("ipam list", { transitSwitch: name, networks, allocations });
-  else {
-    const rows = allocations.map(({ address, owner, reserved, managedBy }) => [
-      address,
-      managedBy ?? (reserved ? "reserved" : "port"),
-      owner,
-    ]);
-    print(`${toPrintable(name)}: ${networks.join(", ") || "no network"}\n`);
-    if (rows.length > 0) print(`\n${formatTextTable(["ADDRESS", "TYPE", "OWNER"], rows)}`);
-  }
-  return EXIT_STATUS.ok;
 }
 
 async function runFree(ts: string, addressOrOwner: string, options: IpamOptions): Promise<number> {
