@@ -51,7 +51,7 @@ const MAX_RETAINED_SETS = 1_000_000;
 /** Selects the domains to evaluate. A domain that is selected in one state is evaluated in all. */
 export type DomainFilter = (domain: DomainState) => boolean;
 
-/** Selects the pairs within one zone to evaluate. */
+/** Selects the pairs of groups to evaluate. */
 export type PairFilter = (from: EndGroup, to: EndGroup) => boolean;
 
 /** Evaluates one state. Each domain is evaluated at most once, so the verdicts and the failovers share the result. */
@@ -70,12 +70,13 @@ export function getProbedPairs(
   return withMemoizationInSteps(state, probeSelected());
 }
 
-const getDomainGroups = memoizeByIdentity((state: DeploymentState) =>
+/** Returns the domains of one state, grouped as `probeDomains` expects them. */
+export const getDomainGroups = memoizeByIdentity((state: DeploymentState) =>
   groupDomains([state]).map((domains) => ({ state, domains })),
 );
 
 const getGroupPairs = memoizeSteps(({ state, domains }: { state: DeploymentState; domains: DomainState[] }) =>
-  probeDomains(domains, [[0, state]], () => false),
+  probeDomains(domains, [[0, state]], isBetweenZones),
 );
 
 /** Evaluates a pair of `getProbedPairs` in its state, and in a copy that differs only in its port bindings. */
@@ -92,6 +93,7 @@ export function comparePairWith(
 
 /**
  * Traces the same requests in each state of a deployment.
+ * @param isLocalPairSelected selects the pairs within one zone that are evaluated in addition
  * @param move the only difference between the first and the second state, if it is known
  */
 export function probePairs(
@@ -103,10 +105,11 @@ export function probePairs(
   const states = deployments.map(
     (deployment, i): IndexedState => [i, deployment, i === 1 ? move : undefined],
   );
+  const isPairSelected: PairFilter = (from, to) => isBetweenZones(from, to) || isLocalPairSelected(from, to);
   function* probeAll(): Steps<ProbedPair[]> {
     const pairs: ProbedPair[][] = [];
     for (const domains of groupDomains(deployments))
-      if (isSelected(domains)) pairs.push(yield* probeDomains(domains, states, isLocalPairSelected));
+      if (isSelected(domains)) pairs.push(yield* probeDomains(domains, states, isPairSelected));
     return pairs.flat();
   }
   let steps = probeAll();
@@ -114,22 +117,58 @@ export function probePairs(
   return steps;
 }
 
-function* probeDomains(
+/** Checks whether two groups are in different zones. */
+export function isBetweenZones(from: EndGroup, to: EndGroup): boolean {
+  return from.zone !== to.zone;
+}
+
+/** Cached, because the search for local paths follows the analysis of the paths between zones. */
+const getEndGroups = memoizeByIdentity(listEndGroups);
+
+/** Yields each source of one family with its selected destinations, without tracing a packet. */
+function* iterateSources(
+  groups: readonly EndGroup[],
+  states: readonly IndexedState[],
+  isPairSelected: PairFilter,
+): Generator<readonly [from: EndGroup, destinations: EndGroup[]]> {
+  // The first destination of a shared result supplies its text, which must not depend on the order of the rows.
+  const sorted = groups.toSorted((left, right) => compareNetworks(left.networks[0], right.networks[0]));
+  for (const from of groups.filter((from) => from.states.some((state) => state && isSource(state))))
+    yield [
+      from,
+      sorted
+        .filter((to) => areTenantsLinked(from, to) && isPairSelected(from, to))
+        .filter((to) => states.some(([i]) => findPathEnds(from.states[i], to.states[i]))),
+    ];
+}
+
+function groupEndsByFamily(domains: readonly DomainState[]): Map<4 | 6, EndGroup[]> {
+  return groupByKeys(getEndGroups(domains), ({ family }) => [family]);
+}
+
+/** Checks whether `probeDomains` would return any pair. Traces no packet. */
+export function hasSelectedPair(
   domains: readonly DomainState[],
   states: readonly IndexedState[],
-  isLocalPairSelected: PairFilter,
+  isPairSelected: PairFilter,
+): boolean {
+  for (const groups of groupEndsByFamily(domains).values())
+    for (const [, destinations] of iterateSources(groups, states, isPairSelected))
+      if (destinations.length > 0) return true;
+  return false;
+}
+
+/** Traces the selected pairs of one group of domains. */
+export function* probeDomains(
+  domains: readonly DomainState[],
+  states: readonly IndexedState[],
+  isPairSelected: PairFilter,
 ): Steps<ProbedPair[]> {
   const pairs: ProbedPair[] = [];
-  for (const [family, groups] of groupByKeys(listEndGroups(domains), ({ family }) => [family])) {
+  for (const [family, groups] of groupEndsByFamily(domains)) {
     let classifier = new TrafficClassifier(family);
-    // The first destination of a shared result supplies its text, which must not depend on the order of the rows.
-    const sorted = groups.toSorted((left, right) => compareNetworks(left.networks[0], right.networks[0]));
-    for (const from of groups.filter((from) => from.states.some((state) => state && isSource(state)))) {
+    for (const [from, destinations] of iterateSources(groups, states, isPairSelected)) {
       const stopped = new StoppedPairs((probe) => traceInStates(probe, states));
-      const destinations = sorted
-        .filter((to) => areTenantsLinked(from, to))
-        .filter((to) => to.zone !== from.zone || isLocalPairSelected(from, to))
-        .filter((to) => states.some(([i]) => findPathEnds(from.states[i], to.states[i])));
       for (const to of destinations) {
         if (classifier.space.size > MAX_RETAINED_SETS) classifier = new TrafficClassifier(family);
         if (stopped.addDestination(classifier, to)) continue;
@@ -216,7 +255,9 @@ export function traceInStates(probe: Probe, states: readonly IndexedState[]): Tr
     const own = { domain: ends[0].domain, lookups: [] };
     lookups.push(own);
     const [source, destination] = ends;
-    const probed = runPathProbe(deployment, source, destination, probe, own.lookups);
+    // A comparison of two states needs only the delivery of a pair within one zone, and no verdict.
+    const isLocal = !isChange && source.zone === destination.zone;
+    const probed = runPathProbe(deployment, source, destination, probe, own.lookups, isLocal);
     if (isChange && earlier?.works) recordNamedRules(own.lookups, probed.causes.filter(isIntended));
     // A network whose prefix several zones use has no paths. A change can still deliver another tenant's
     // requests to it, so trace the request again as if the prefix were unique.

@@ -33,7 +33,7 @@ import type { ComparedStates } from "./losses/compared-states.ts";
 import { withMemoizationInBoth } from "./losses/compared-states.ts";
 import { LossGrader } from "./losses/grader.ts";
 import type { DomainFilter } from "./probed-paths.ts";
-import { getProbedPairs, probePairs } from "./probed-paths.ts";
+import { getProbedPairs, isBetweenZones, probePairs } from "./probed-paths.ts";
 import {
   collectCrossings,
   compareProbe,
@@ -81,24 +81,31 @@ export function buildReachability(
   index: number,
 ): Reachability {
   const groups = pairs
-    .filter(isBetweenZones)
+    .filter(({ from, to }) => isBetweenZones(from, to))
     .filter(({ from, to }) => from.states[index] !== undefined && to.states[index] !== undefined)
     .flatMap(({ paths }) => paths)
-    .flatMap(({ transits, sources, destinations, results: { [index]: results } }) =>
-      results
-        ? {
-            transits,
-            sources,
-            destinations,
-            verdict: getVerdict(results),
-            causes: listCauses(results),
-            crossings: [...collectCrossings(results).values()],
-          }
-        : [],
-    );
+    .flatMap((paths) => {
+      const results = paths.results[index];
+      return results ? buildPathGroup(paths, results) : [];
+    });
   const unread = new Set(listRoutingDomains(deployment).flatMap(({ unreadZones }) => unreadZones));
   for (const peer of listPeerZones(deployment)) unread.delete(peer);
   return { groups, unreadZones: [...unread].sort() };
+}
+
+/** Combines the results of all classes of traffic on some paths, in one state. */
+export function buildPathGroup(
+  { transits, sources, destinations }: ProbedPaths,
+  results: readonly ProbeResult[],
+): PathGroup {
+  return {
+    transits,
+    sources,
+    destinations,
+    verdict: getVerdict(results),
+    causes: listCauses(results),
+    crossings: [...collectCrossings(results).values()],
+  };
 }
 
 /**
@@ -202,13 +209,11 @@ export function predictReachability(
   return buildPrediction(states, all);
 }
 
-function isBetweenZones({ from, to }: ProbedPair): boolean {
-  return from.zone !== to.zone;
-}
-
 /** Compares the results of pairs that were probed in two states. */
 export function buildPrediction(states: ComparedStates, all: readonly ProbedPair[]): PathPrediction {
-  const pairs = all.filter(isBetweenZones).map((pair) => ({ ...pair, paths: pair.paths.filter(mayDiffer) }));
+  const pairs = all
+    .filter(({ from, to }) => isBetweenZones(from, to))
+    .map((pair) => ({ ...pair, paths: pair.paths.filter(mayDiffer) }));
   return {
     changes: listChanges(states, pairs),
     broken: pairs.flatMap(({ paths }) => paths.flatMap(findNewlyBrokenPaths)),

@@ -9,6 +9,12 @@ import { getOfferTest, isSource } from "#analysis/reachability/ends/networks";
 import type { PathPrediction } from "#analysis/reachability/index";
 import { analyzeReachability, evaluateAssertions, predictReachability } from "#analysis/reachability/index";
 import { selectChangedLocalPairs } from "#analysis/reachability/local-pairs";
+import {
+  analyzeLocalPaths,
+  buildLocalGroups,
+  hasLocalPaths,
+  selectLocalPairs,
+} from "#analysis/reachability/local-paths";
 import type { PairFilter } from "#analysis/reachability/probed-paths";
 import { findPathEnds, listPathTransits, probePair } from "#analysis/reachability/probed-paths";
 import type { ProbedPair } from "#analysis/reachability/probes/pair-results";
@@ -64,6 +70,20 @@ export function expectPathsOfEveryPair(deployment: DeploymentState): void {
   expect(describeGroups(analyzeReachability(copyState(deployment)).groups)).toEqual(
     describeGroups(buildReachability(state, traceEveryPair([state]), 0).groups),
   );
+}
+
+/** Like `expectPathsOfEveryPair`, for the paths within one zone. Also checks that they are found without a trace. */
+export function expectLocalPathsOfEveryPair(deployment: DeploymentState): void {
+  const state = copyState(deployment).withOptionalIc();
+  const pairs = traceEveryPair(
+    [state],
+    selectLocalPairs(state, () => true),
+  );
+  const expected = describeGroups(
+    pairs.filter(({ from, to }) => from.zone === to.zone).flatMap(buildLocalGroups),
+  );
+  expect(describeGroups(analyzeLocalPaths(copyState(deployment), () => true))).toEqual(expected);
+  expect(hasLocalPaths(copyState(deployment), () => true)).toBe(expected.length > 0);
 }
 
 /**

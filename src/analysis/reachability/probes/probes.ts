@@ -128,7 +128,10 @@ function hasNatRules({ routers, lostAttachments }: DomainState): boolean {
  */
 type EndCheck = (path: PacketPath, direction: "request" | "reply") => Omit<PathCause, "trace"> | null;
 
-/** @param lookups receives the lookups on which the result depends */
+/**
+ * @param lookups receives the lookups on which the result depends
+ * @param isLocal see `findBlockingFilter`
+ */
 export function runProbe(
   deployment: DeploymentState,
   source: LocatedNetwork,
@@ -136,6 +139,7 @@ export function runProbe(
   probe: Probe,
   lookups: Lookup[] = [],
   checkEnd?: EndCheck,
+  isLocal = false,
 ): ProbeResult {
   reportProgress();
   const skipped = findSharedNetwork(source, destination) ?? findClosedPort(destination, probe);
@@ -153,7 +157,7 @@ export function runProbe(
   const assessRequest = memoizeByIdentity((path: PacketPath) => {
     const isTranslated = path.steps.some(isDestinationTranslation);
     const assessed = path.obstacles.map((obstacle) => assessObstacle(obstacle, destination, isTranslated));
-    const filters = listBlockingFilters(path, destination, lookups, "request");
+    const filters = listBlockingFilters(path, destination, lookups, "request", isLocal);
     const stray = checkEnd?.(path, "request");
     const diverted = findDiversion(path, listHostsAt(probe.to, probe.destination));
     const found = findCauses([...diverted, ...filters, ...assessed, ...(stray ? [stray] : [])], getArguments);
@@ -190,7 +194,7 @@ export function runProbe(
   const replyBranches = traced.return.paths
     .map((path) => [
       ...findDiversion(path, listHostsAt(probe.from, probe.source)),
-      ...(repliesToClient ? listBlockingFilters(path, source, lookups, "reply") : []),
+      ...(repliesToClient ? listBlockingFilters(path, source, lookups, "reply", isLocal) : []),
       ...path.obstacles.map((obstacle) => assessReplyObstacle(obstacle, source, traced)),
       ...[checkEnd?.(path, "reply") ?? []].flat(),
     ])
@@ -269,8 +273,9 @@ export function runPathProbe(
   destination: LocatedNetwork,
   probe: Probe,
   lookups: Lookup[],
+  isLocal = false,
 ): ProbeResult {
-  const result = runProbe(deployment, source, destination, probe, lookups);
+  const result = runProbe(deployment, source, destination, probe, lookups, undefined, isLocal);
   const stopped = findStoppedVip(destination, probe.service);
   if (stopped !== null) return { ...createFailure(stopped), traced: result };
   const hosts = [
@@ -283,7 +288,7 @@ export function runPathProbe(
     source: avoidShadowedHost(probe.from, probe.source),
     destination: avoidShadowedHost(probe.to, probe.destination),
   };
-  const other = runProbe(deployment, source, destination, ordinary, lookups);
+  const other = runProbe(deployment, source, destination, ordinary, lookups, undefined, isLocal);
   if (!other.works && other.causes.every(isIntended)) return { ...other, isStoppedAtSource: false };
   return { ...result, causes: result.causes.map((cause) => explainShadowedHost(cause, hosts)) };
 }
@@ -313,8 +318,9 @@ function listBlockingFilters(
   target: LocatedNetwork,
   lookups: Lookup[],
   direction: "request" | "reply",
+  isLocal: boolean,
 ): Omit<PathCause, "trace">[] {
-  const cause = findBlockingFilter(path, target);
+  const cause = findBlockingFilter(path, target, isLocal);
   if (cause === null) return [];
   // The result now depends on the route filters, which can differ for other addresses. A trace that found a
   // route has not recorded that lookup, so add it here.

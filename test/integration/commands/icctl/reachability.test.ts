@@ -169,3 +169,63 @@ test("tenants with equal private prefixes can attach to a hub, and a deleted por
   expect(stdout).toContain("Paths between zones: 2 broken,");
   expect(stdout.match(/^(?:hub|ts\d)(?= +FAILED)/gm)).toEqual(["ts2"]);
 });
+
+test("--include-local shows that a tenant reaches another of its zone through a hub", async () => {
+  const { sandbox, nbctl, sbctl, settled } = await startTwoTenants();
+  const run = async (...args: string[]) => {
+    const { status, stdout } = await runOvnIc(sandbox, "reachability", "--json", "-v", ...args);
+    return Object.assign({ status }, parseJsonOutput(stdout));
+  };
+  const hasNote = async (...args: string[]) =>
+    (await runOvnIc(sandbox, "reachability", ...args)).stdout.includes("--include-local");
+  expect([await run(), await hasNote()]).toMatchObject([{ localPaths: "none" }, false]);
+
+  // az1/lr1 and az1/lr2 learn only the network of az2/lr1, but send all other traffic to that router too.
+  await nbctl(
+    "az1",
+    ...joinCtlCommands(
+      "--wait=sb lsp-del ts2-az1",
+      "lsp-add ts1 ts1-lr2",
+      "set Logical_Switch_Port ts1-lr2 type=router addresses=router options:router-port=lr2-ts2",
+      "set Logical_Router_Port lr2-ts2 networks=169.254.100.9/24",
+      "set Logical_Router_Port lr2-ls2 networks=10.0.9.1/24",
+      ...["lr1-ts1", "lr2-ts2"].map(
+        (port) => `set Logical_Router_Port ${port} options:ic-route-filter-learn=10.0.2.0/24`,
+      ),
+      ...["lr1", "lr2"].map((router) => `lr-route-add ${router} 0.0.0.0/0 169.254.100.2`),
+    ),
+  );
+  await sbctl("az1", "--may-exist", "lsp-bind", "cr-lr2-ts2", "gw1");
+  await settled();
+  const hub = "--switch=ts1";
+  const local = (from: string, to: string) => ({
+    verdict: "reachable",
+    sources: [expect.objectContaining({ zone: "az1", router: from })],
+    destinations: [expect.objectContaining({ zone: "az1", router: to })],
+  });
+  expect(await run(hub)).toMatchObject({ status: 0, localPaths: "omitted", counts: { reachable: 4 } });
+  expect(await run(hub, "--include-local")).toMatchObject({
+    status: 0,
+    localPaths: "included",
+    counts: { reachable: 6 },
+    working: expect.arrayContaining([local("lr1", "lr2"), local("lr2", "lr1")]),
+  });
+  expect([
+    await hasNote(hub),
+    await hasNote(hub, "--include-local"),
+    await hasNote(hub, "--zone=az2"),
+  ]).toEqual([true, false, false]);
+
+  await nbctl(
+    "az2",
+    "lr-policy-add",
+    "lr1",
+    "10",
+    "ip4.dst != 10.0.2.0/24 && ip4.src != 10.0.2.0/24",
+    "drop",
+  );
+  expect(await run(hub, "--include-local")).toMatchObject({
+    status: 0,
+    counts: { reachable: 4, blocked: 2 },
+  });
+});

@@ -1,8 +1,9 @@
 import { Command } from "commander";
 import type { PathGroup } from "#analysis/paths/paths";
+import { listEndZones } from "#analysis/paths/paths";
 import { sortPathSets, summarizeReachability } from "#analysis/paths/summary";
-import { analyzeReachability } from "#analysis/reachability/index";
-import { listSelectedPaths } from "#analysis/status/attribution";
+import type { PathSetFilter } from "#analysis/reachability/index";
+import { analyzeLocalPaths, analyzeReachability, hasLocalPaths } from "#analysis/reachability/index";
 import { listObservedTunnels } from "#analysis/trace/index";
 import type { DeploymentOptions } from "#commands/icctl/databases/read-deployment";
 import { addDeploymentOptions, readSelected } from "#commands/icctl/databases/read-deployment";
@@ -14,12 +15,14 @@ import { EXIT_STATUS, printJson, printVerdict, runSubcommand } from "#commands/s
 import { requireKnownNames } from "#core/util/known-names";
 import { areAllTested } from "#deployment/gateways/tunnel-observations";
 import { createNameAnnotator } from "#deployment/names/neutron-names";
+import { getTenantSelection } from "#deployment/scope/selected-tenants";
 import { isPeer, listPeerZones, listUnavailableDatabases } from "#deployment/state/deployment-state";
 import type { ReachabilityReport } from "./format.ts";
 import { formatReachability } from "./format.ts";
 
 interface ReachabilityOptions extends DeploymentOptions {
   readonly zone?: readonly string[];
+  readonly includeLocal?: boolean;
   readonly verbose?: boolean;
   readonly json?: boolean;
 }
@@ -27,6 +30,7 @@ interface ReachabilityOptions extends DeploymentOptions {
 export function reachabilityCommand(): Command {
   const command = new Command("reachability")
     .addOption(zoneOption("Only paths that start or end in these zones"))
+    .option("--include-local", "Also check the paths between the routers of one zone")
     .option("-v, --verbose", "List the reachable paths, and the causes of all others")
     .option("--json", "Print JSON");
   return addDeploymentOptions(addScopeOptions(command)).action((options: ReachabilityOptions) =>
@@ -37,12 +41,18 @@ export function reachabilityCommand(): Command {
 async function runReachability(options: ReachabilityOptions): Promise<number> {
   const deployment = await readSelected(options);
   if (deployment.isAvailable("icSb")) requireKnownNames("zone", options.zone, deployment.zones.keys());
-  const { unreadZones } = analyzeReachability(deployment);
-  const groups = listSelectedPaths(deployment).filter(
-    ({ sources: [from], destinations: [to] }) =>
-      options.zone?.some((zone) => zone === from?.zone || zone === to?.zone) ?? true,
-  );
-  const summary = summarizeReachability({ groups });
+  const { groups: allGroups, unreadZones } = analyzeReachability(deployment);
+  const isSelected: PathSetFilter = (paths) =>
+    (options.zone?.some((zone) => listEndZones(paths).includes(zone)) ?? true) &&
+    !getTenantSelection(deployment)?.excludesPaths(paths);
+  const includesLocal = options.includeLocal === true;
+  const groups = allGroups.filter(isSelected);
+  const local = includesLocal ? analyzeLocalPaths(deployment, isSelected) : [];
+  const summary = summarizeReachability({ groups: [...groups, ...local] });
+  const working = [
+    ...groups.filter(({ causes, crossings }) => causes.length === 0 || crossings.length > 0),
+    ...local.filter(({ works }) => works),
+  ];
   // A zone that is registered but attached to nothing has no paths, so its databases are not needed.
   const unavailable = listUnavailableDatabases(deployment).filter(
     ({ zone }) => zone === null || unreadZones.includes(zone) || !isPeer(deployment.zones.get(zone)),
@@ -55,7 +65,8 @@ async function runReachability(options: ReachabilityOptions): Promise<number> {
     ...summary,
     unavailable,
     peers: listPeerZones(deployment),
-    ...(options.verbose === true && { working: listWorkingPaths(groups) }),
+    localPaths: includesLocal ? "included" : hasLocalPaths(deployment, isSelected) ? "omitted" : "none",
+    ...(options.verbose === true && { working: describeWorkingPaths(working) }),
   };
   const areTunnelsTested = areAllTested(listObservedTunnels(deployment));
   const format = { ...options, annotate: createNameAnnotator(deployment), areTunnelsTested };
@@ -65,8 +76,7 @@ async function runReachability(options: ReachabilityOptions): Promise<number> {
   return reportUnreadableDatabases("reachability", deployment.dumps, status[verdict]);
 }
 
-function listWorkingPaths(groups: readonly PathGroup[]): ReachabilityReport["working"] {
-  const working = groups.filter(({ causes, crossings }) => causes.length === 0 || crossings.length > 0);
+function describeWorkingPaths(working: readonly PathGroup[]): ReachabilityReport["working"] {
   return sortPathSets(working).map(({ verdict, sources, destinations }) => ({
     verdict,
     sources,

@@ -24,6 +24,8 @@ export interface ReachabilityReport extends ReachabilitySummary {
   readonly verdict: "healthy" | "broken" | "unknown";
   readonly unavailable: readonly UnavailableDatabase[];
   readonly peers: readonly string[];
+  /** Whether the paths within one zone were evaluated. `none`: they were not requested, and there are none. */
+  readonly localPaths: "included" | "omitted" | "none";
   /** With `--verbose`, the paths on which any traffic works. */
   readonly working?: readonly Pick<PathGroup, "verdict" | "sources" | "destinations">[];
 }
@@ -32,6 +34,8 @@ interface FormatOptions extends PathListOptions, SelectionOptions {
   /** Whether the gateways' records show the state of every tunnel. Default: false. */
   readonly areTunnelsTested?: boolean;
 }
+
+const LOCAL_PATHS_NOTE = "Not checked: the paths between routers of the same zone (use --include-local).";
 
 /** The verdicts in the order of the columns. */
 const COLUMNS: readonly PathVerdict[] = [
@@ -61,6 +65,7 @@ export function formatReachability(
       palette.wrap(style(formatHeadline(report))),
       ...describeSelection(options),
       ...describePeers(report.peers),
+      ...(report.localPaths === "omitted" ? [palette.wrap(LOCAL_PATHS_NOTE)] : []),
       ...formatUnreadDatabases(report, palette),
     ],
     zonePairs.length === 0 ? [] : [formatZoneTable(report, palette).trimEnd()],

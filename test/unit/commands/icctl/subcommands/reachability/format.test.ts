@@ -23,7 +23,13 @@ function createGroups(verdict: "broken" | "blocked"): PathGroup[] {
 }
 
 function format(verdict: "healthy" | "broken", groups: readonly PathGroup[], verbose = false): string {
-  const report = { verdict, ...summarizeReachability({ groups }), unavailable: [], peers: [] };
+  const report = {
+    verdict,
+    ...summarizeReachability({ groups }),
+    unavailable: [],
+    peers: [],
+    localPaths: "none" as const,
+  };
   return formatReachability(report, { verbose, annotate: (text) => text }, PLAIN_PALETTE);
 }
 
