@@ -311,10 +311,14 @@ function judgeFailoverComponents(zones: readonly ZoneState[]): PortVerdict | nul
   return doubtful === undefined ? null : { state: "unknown", text: describeZoneComponent(doubtful) };
 }
 
-function listZoneGateways(
+/**
+ * @internal Lists the gateways of one zone, sorted by name. Traces no path.
+ * @param ports the ports whose chassis are listed too, even if they are not gateways
+ */
+export function listZoneGateways(
   deployment: DeploymentState,
   state: ZoneState,
-  ports: readonly ListedTransitPort[],
+  ports: readonly ListedTransitPort[] = [],
 ): ListedGateway[] {
   const { name: zone, row } = state;
   const view = findView(state);

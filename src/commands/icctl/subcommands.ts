@@ -75,7 +75,7 @@ export const SUBCOMMAND_GROUPS: Readonly<Record<string, Readonly<Record<string, 
       load: async () => (await import("./subcommands/apply/command.ts")).applyCommand(),
     },
     az: {
-      description: "Drain, remove and rename availability zones",
+      description: "List, drain, remove and rename availability zones",
       load: async () => (await import("./subcommands/az/command.ts")).azCommand(),
     },
     gateway: {

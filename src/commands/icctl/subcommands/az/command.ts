@@ -4,6 +4,7 @@ import { addQueryOptions, addWriteOptions } from "#commands/icctl/change/options
 import { runInSession } from "#commands/icctl/change/run-change";
 import { runSubcommand } from "#commands/shared/output";
 import { adoptZone, decommissionZone, drainZone, renameZone, undrainZone } from "#operations/zone/lifecycle";
+import { zoneListCommand } from "./list.ts";
 import { checkSafeToRemove } from "./safe-to-remove.ts";
 
 export function azCommand(): Command {
@@ -42,6 +43,7 @@ export function azCommand(): Command {
   );
 
   const az = new Command("az");
-  for (const command of [drain, undrain, safe, decommission, rename, adopt]) az.addCommand(command);
+  for (const command of [zoneListCommand(), drain, undrain, safe, decommission, rename, adopt])
+    az.addCommand(command);
   return az;
 }
