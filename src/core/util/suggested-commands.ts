@@ -10,7 +10,8 @@ let sources: readonly string[] = [];
 let tokenPath: string | undefined;
 
 /** The subcommands that have `--from`. */
-const READS_FILES = /^(doctor(?! unmute)|export|gateway list|reachability|route|status|topology|trace)( |$)/;
+const READS_FILES =
+  /^((az|gateway|ipam) list|doctor(?! unmute)|export|reachability|route|status|topology|trace)( |$)/;
 /** The options with which those subcommands need the servers, or read no database. */
 const EXCLUDES_FILES = /^--(explain|fix|ovn-trace|probe|watch)(=|$)/;
 
