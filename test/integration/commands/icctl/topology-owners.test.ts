@@ -24,12 +24,18 @@ test("topology shows the manifest or the platform that owns each switch and port
   await settled();
 
   const expectOwner = (name: string, owner: object, portCount: number) =>
-    expect.objectContaining({ name, owner, ports: Array(portCount).fill(expect.objectContaining({ owner })) });
+    expect.objectContaining({
+      name,
+      owner,
+      ports: Array(portCount).fill(expect.objectContaining({ owner })),
+    });
   expect(parseJsonOutput((await runOvnIc(sandbox, "topology", "--json")).stdout)).toMatchObject({
     transits: expect.arrayContaining([
       expectOwner("ts1", { kind: "platform", name: "kube-ovn" }, 2),
       expectOwner("ts2", { kind: "manifest", name: "red" }, 1),
     ]),
   });
-  expect((await runOvnIc(sandbox, "topology")).stdout).toMatch(/^ts2 .*manifest red\n└─ az1 .* manifest red/m);
+  expect((await runOvnIc(sandbox, "topology")).stdout).toMatch(
+    /^ts2 .*manifest red\n└─ az1 .* manifest red/m,
+  );
 });

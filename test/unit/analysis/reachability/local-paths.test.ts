@@ -31,7 +31,10 @@ function detach(fixture: DeploymentFixture, router: string): void {
   fixture
     .drop("az1.nb", "Logical_Router_Port", `${router}-ts1`)
     .drop("az1.nb", "Gateway_Chassis", `${router}-ts1`)
-    .set("az1.nb", "Logical_Switch_Port", `ts1-${router}`, { type: "", options: { "router-port": undefined } });
+    .set("az1.nb", "Logical_Switch_Port", `ts1-${router}`, {
+      type: "",
+      options: { "router-port": undefined },
+    });
 }
 
 const converge = async (fixture: DeploymentFixture) => (await convergeFixture(fixture)).getState();
