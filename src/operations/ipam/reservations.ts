@@ -15,7 +15,7 @@ import { applyChange, CHANGE_OPTIONS, SESSION } from "../pipeline/index.ts";
 import type { AddressAllocation } from "./address-pool.ts";
 import { AddressPool, deriveMac } from "./address-pool.ts";
 
-/** The rows of the IC databases, from a session or from a state. */
+/** The rows of the IC databases. */
 export type IcRows = Pick<DeploymentRows, "icNb" | "icSb">;
 
 /**
@@ -144,15 +144,7 @@ export function listAllocations(
   transitSwitch: string,
 ): { readonly networks: readonly string[]; readonly allocations: readonly AddressAllocation[] } {
   requireArguments(arguments, { session: SESSION, transitSwitch: is.name });
-  return listSwitchAllocations(session, transitSwitch);
-}
-
-/** Like `listAllocations`, for rows that need not come from servers. */
-export function listSwitchAllocations(
-  rows: IcRows,
-  transitSwitch: string,
-): ReturnType<typeof listAllocations> {
-  const { pool } = requireAddressPool(rows, transitSwitch);
+  const { pool } = requireAddressPool(session, transitSwitch);
   const allocations = [...pool.allocations].sort((a, b) => {
     const [left, right] = [parsePrefix(a.address), parsePrefix(b.address)];
     // Sort invalid addresses last. They can result from manual edits of the database.

@@ -29,11 +29,13 @@ export interface WriteOptions extends QueryOptions {
 
 /** Adds the options of a command that changes rows through the pipeline. */
 export function addWriteOptions(command: Command): Command {
-  return addLiveWriteOptions(command).option(
-    "--from <FILE>",
-    "With --dry-run, plan against a snapshot, OVSDB file or directory; repeatable",
-    collectValues,
-  );
+  return addLiveWriteOptions(command).addOption(planSourceOption());
+}
+
+/** Creates `--from` for a command that writes. */
+export function planSourceOption(): Option {
+  const text = "With --dry-run, plan against a snapshot, OVSDB file or directory; repeatable";
+  return new Option("--from <FILE>", text).argParser(collectValues);
 }
 
 /** Like `addWriteOptions`, for a command that needs the servers even for a dry run. */

@@ -1,6 +1,6 @@
 import { Command } from "commander";
 import type { WriteOptions } from "#commands/icctl/change/options";
-import { addQueryOptions, addWriteOptions } from "#commands/icctl/change/options";
+import { addQueryOptions, addWriteOptions, planSourceOption } from "#commands/icctl/change/options";
 import { runInSession, runOperation } from "#commands/icctl/change/run-change";
 import { withChangeSession } from "#commands/icctl/change/with-session";
 import type { CtlTargets } from "#commands/shared/colors";
@@ -19,7 +19,8 @@ export function ipamCommand(): Command {
     .description("Reserve the next free address in each subnet and print it with a MAC")
     .argument("<TS>", "Transit switch")
     .option("--owner <OWNER>", "Owner of the reservation; the same owner always gets the same addresses")
-    .option("--dry-run", "Print the addresses without reserving them, and exit 2");
+    .option("--dry-run", "Print the addresses without reserving them, and exit 2")
+    .addOption(planSourceOption());
   const free = new Command("free")
     .description("Release a reservation")
     .argument("<TS>", "Transit switch")
