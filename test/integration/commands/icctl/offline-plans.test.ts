@@ -51,8 +51,10 @@ test("a dry run on files equals the live one, needs no server, and saves a plan 
       expect(await plan(`${lines[i]} --from ${source}`)).toEqual([live, { kind, time: expect.any(String) }]);
   expect(await run("doctor --fix --dry-run --from DIR/state.snap")).toMatchObject({ status: 0 });
   expect(await run("doctor --fix --yes --from DIR/state.snap")).toMatchObject({ status: 1 });
-  expect(await run("az decommission az2 --dry-run --from DIR/files")).toMatchObject({ status: 2 });
-  expect(await run("az decommission az2 --dry-run --from DIR/state.snap")).toMatchObject({ status: 1 });
+  // Both refuse, because az1 still uses az2. Only the snapshot also shows that its controller was running.
+  const listErrors = async (source: string) => (await plan(`az decommission az2 --from ${source}`))[0].errors;
+  expect(await listErrors("DIR/files")).toHaveLength(1);
+  expect(await listErrors("DIR/state.snap")).toHaveLength(2);
 });
 
 test("files show a cron zone, and a snapshot shows a stopped controller too", async () => {

@@ -256,11 +256,13 @@ test("adoption makes a manifest the owner of existing rows and keys", async () =
   expect((await apply(deployment, manifest)).warnings).toEqual([
     "transit switch ts1 and HA chassis group group1 and 1 port are not owned by any manifest, so pruning will never delete them",
   ]);
+  // The only warning is the drift: the manifest does not list the port of az2.
+  const drift = { result: { drift: [{ port: "ts1-az2" }] }, warnings: [expect.any(String)] };
   expect(await apply(deployment, manifest, { adopt: true })).toMatchObject({
     targets: ["icNb", "az1.nb"],
-    warnings: [],
+    ...drift,
   });
-  expect(await apply(deployment, manifest)).toMatchObject({ targets: [], warnings: [] });
+  expect(await apply(deployment, manifest)).toMatchObject({ targets: [], ...drift });
   await apply(deployment, { ...EXISTING, zones: { az1: attach("lr1", "ts1") } });
   const { nb } = deployment.getView("az1");
   expect([...nb.Logical_Router, ...nb.Logical_Router_Port].flatMap(({ options }) => [...options])).toEqual(
