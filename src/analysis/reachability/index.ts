@@ -56,7 +56,7 @@ export { dependsOnMovedPort } from "./sharing/gateway-moves.ts";
 // Assertions.
 
 export type { AssertionState } from "./assertions/assertion-outcome.ts";
-export { ASSERTION_STATES } from "./assertions/assertion-outcome.ts";
+export { ASSERTION_STATES, isProved } from "./assertions/assertion-outcome.ts";
 export type { AssertionCounts, AssertionResult } from "./assertions/assertions.ts";
 export {
   countAssertions,

@@ -63,6 +63,7 @@ export { aggregateInvalid } from "./routes/aggregate-invalid.ts";
 export { aggregateNotUsed } from "./routes/aggregate-not-used.ts";
 export { aggregateOverlaps } from "./routes/aggregate-overlaps.ts";
 export { assertionInvalid } from "./routes/assertion-invalid.ts";
+export { assertionObsolete } from "./routes/assertion-obsolete.ts";
 export { assertionUnknown } from "./routes/assertion-unknown.ts";
 export { backendUnreachable } from "./routes/backend-unreachable.ts";
 export { brokenPath } from "./routes/broken-path.ts";

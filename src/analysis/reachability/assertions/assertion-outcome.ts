@@ -12,8 +12,16 @@ import type { RowRef } from "#core/model/index";
  *   an end has no network for some addresses.
  * - `undecided`: the result depends on a peer.
  * - `invalid`: a zone or router does not exist.
+ * - `obsolete`: an `unreachable` assertion holds, but one of its routers is not attached to the interconnection.
  */
-export const ASSERTION_STATES = ["violated", "invalid", "unknown", "undecided", "satisfied"] as const;
+export const ASSERTION_STATES = [
+  "violated",
+  "invalid",
+  "unknown",
+  "undecided",
+  "obsolete",
+  "satisfied",
+] as const;
 /** The result of an assertion. `ASSERTION_STATES` describes the values. */
 export type AssertionState = (typeof ASSERTION_STATES)[number];
 
@@ -30,6 +38,11 @@ export interface AssertionOutcome {
 
 export const SATISFIED: AssertionOutcome = { state: "satisfied" };
 export const UNDECIDED: AssertionOutcome = { state: "undecided" };
+
+/** Checks whether an assertion is known to hold. */
+export function isProved({ state }: AssertionOutcome): boolean {
+  return state === "satisfied" || state === "obsolete";
+}
 
 export function createUnknownOutcome(
   cause: Pick<PathCause, "cause" | "zone" | "text" | "row">,

@@ -18,6 +18,7 @@ import type { LogicalRouter } from "#core/schema/nb";
 import { groupByKeys } from "#core/util/group-by";
 import type { Steps } from "#core/util/steps";
 import { memoizeSteps, runSteps } from "#core/util/steps";
+import { hasTransit } from "#deployment/domains/domain-rows";
 import type { RoutingDomain } from "#deployment/domains/routing-domains";
 import { findRoutingDomain } from "#deployment/domains/routing-domains";
 import { walkLinkedSwitches } from "#deployment/ports/switch-links";
@@ -29,7 +30,7 @@ import { isDefaultRouteBlock, selectAddresses } from "./asserted-networks.ts";
 import type { AssertedEnd } from "./asserted-traffic.ts";
 import { traceForbiddenTraffic, traceRequiredTraffic } from "./asserted-traffic.ts";
 import type { AssertionOutcome, AssertionState } from "./assertion-outcome.ts";
-import { SATISFIED, selectWorstOutcome, UNDECIDED } from "./assertion-outcome.ts";
+import { isProved, SATISFIED, selectWorstOutcome, UNDECIDED } from "./assertion-outcome.ts";
 import type { RouterLocation } from "./router-addresses.ts";
 
 /** The number of assertions in each state. */
@@ -62,7 +63,7 @@ function* evaluateStoredAssertions(deployment: DeploymentState): Steps<Assertion
     if (deployment.scope?.assertedTransits?.includes(name)) continue;
     for (const assertion of listStoredAssertions(external_ids).flatMap(({ assertions }) => assertions)) {
       const outcome = evaluateAssertion(deployment, name, assertion);
-      const isIsolated = assertion.expect === "unreachable" && outcome.state === "satisfied";
+      const isIsolated = assertion.expect === "unreachable" && isProved(outcome);
       results.push({
         ...((isIsolated && findMirror(deployment, assertion.to)) || outcome),
         assertion,
@@ -81,7 +82,7 @@ export function listAssertedZones({ from, to }: Assertion): string[] {
 }
 
 export function countAssertions(results: readonly Pick<AssertionResult, "state">[]): AssertionCounts {
-  const counts = { violated: 0, invalid: 0, unknown: 0, undecided: 0, satisfied: 0 };
+  const counts = { violated: 0, invalid: 0, unknown: 0, undecided: 0, obsolete: 0, satisfied: 0 };
   for (const { state } of results) counts[state]++;
   return counts;
 }
@@ -89,6 +90,7 @@ export function countAssertions(results: readonly Pick<AssertionResult, "state">
 /** Returns a sentence such as `ts1: az1/red must not reach az2/blue, but requests are delivered`. */
 export function describeAssertionResult({ key, state, reason }: AssertionResult): string {
   if (state === "undecided") return `${key}, but this depends on a peer`;
+  if (state === "obsolete") return `${key}, but the assertion is obsolete: ${reason}`;
   return `${key}, but ${state === "unknown" ? "this cannot be decided: " : ""}${reason}`;
 }
 
@@ -111,17 +113,29 @@ function evaluateAssertion(
   const peers = [from, to].filter(({ zone }) => isPeer(deployment.zones.get(zone)));
   if (peers.length === 2) return UNDECIDED;
   const detached = [from, to].filter(({ location }) => location?.domain.domain !== domain);
+  const unattached = detached.find(
+    ({ location }) => location !== null && !hasTransit(location.domain.domain),
+  );
   if (detached.length > 0) {
     const reason = `${detached[0] === from ? assertion.from : assertion.to} is not connected to ${name}`;
     if (assertion.expect === "reachable")
       return { state: "violated", reason, trace: peers.length > 0 ? null : [assertion.from, assertion.to] };
-    if (detached.length === 2) return peers.length > 0 ? UNDECIDED : { state: "unknown", reason };
+    // The removal of the second router must not count as the loss of a proof.
+    const isSeparate =
+      unattached !== undefined && from.location?.domain.domain !== to.location?.domain.domain;
+    if (detached.length === 2 && peers.length > 0) return UNDECIDED;
+    if (detached.length === 2 && !isSeparate) return { state: "unknown", reason };
   }
   const ends = from.location && to.location && selectEnds(assertion, from.location, to.location);
   if (detached.length > 0) {
     // Separate domains can still share a physical network or a VM.
     const outcomes = ends === null ? [] : traceAssertion(assertion, ends);
-    return selectWorstOutcome([...outcomes, decideSeparateDomains(deployment, domain)]) ?? UNDECIDED;
+    const worst = selectWorstOutcome([...outcomes, decideSeparateDomains(deployment, domain)]) ?? UNDECIDED;
+    if (worst.state !== "satisfied" || unattached === undefined) return worst;
+    return {
+      state: "obsolete",
+      reason: `${unattached === from ? assertion.from : assertion.to} is not attached`,
+    };
   }
   if (ends === null) return UNDECIDED;
   const outcomes = traceAssertion(assertion, ends);

@@ -22,7 +22,7 @@ export const CHECKS_WITHOUT_RUNNABLE_FIX: Readonly<Record<string, string>> = {
     "IC0306",
   "the case suggests only a command that shows settings": "IC0650",
   "the finding needs a baseline, and the mutation tests run the undo commands": "IC0655 IC0659",
-  "the manifest must change, and the only suggestion is a trace": "IC0651 IC0652 IC0653 IC0654",
+  "the manifest must change, and the only suggestion is a trace": "IC0651 IC0652 IC0653 IC0654 IC0661",
 };
 
 /** The cases with a runnable command that do not run here, and the reasons. */

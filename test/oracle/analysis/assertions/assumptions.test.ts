@@ -66,11 +66,11 @@ test("unreachable is unknown if a mirror copies the source's packets to a VM of 
       await decide({ from: "az1/lr1", to: "az1/blue", expect: "unreachable" }),
     ];
   };
-  expect(await send()).toEqual([false, "satisfied"]);
+  expect(await send()).toEqual([false, "obsolete"]);
   await oracle.change([
     `az1 mirror-add tap lport from-lport ${sink.name}`,
     "az1 lsp-attach-mirror vm1-1 tap",
   ]);
   expect(await send()).toEqual([true, "unknown"]);
-  expect(await decide({ from: "az1/blue", to: "az1/lr1", expect: "unreachable" })).toBe("satisfied");
+  expect(await decide({ from: "az1/blue", to: "az1/lr1", expect: "unreachable" })).toBe("obsolete");
 });

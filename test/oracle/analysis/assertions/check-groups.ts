@@ -1,4 +1,5 @@
 /** Deploys groups of tenants, and compares the results of their assertions with real packets. */
+import { isProved } from "#analysis/reachability/assertions/assertion-outcome";
 import type { AssertionResult, AssertionState } from "#analysis/reachability/index";
 import { evaluateAssertions } from "#analysis/reachability/index";
 import { describeAssertion } from "#core/model/transit/assertions";
@@ -45,7 +46,7 @@ export async function checkGroups(
       if (result === undefined) return [];
       const judge = new AssertionJudge(state, group, subject);
       const isLeak = result.state === "violated" && result.assertion.expect === "unreachable";
-      const isTested = result.state === "satisfied" || isLeak;
+      const isTested = isProved(result) || isLeak;
       return [
         { group, result, judge, probes: isTested ? probes.filter((probe) => judge.isRelevant(probe)) : [] },
       ];
@@ -70,7 +71,7 @@ export async function checkGroups(
       const first = outcomesByHeader.get(probe.header);
       if (first === undefined || !judge.isContradictedBy(first)) continue;
       // The packets of a batch can affect each other, so a contradiction counts only if the packet alone repeats it.
-      const [outcome] = result.state === "satisfied" ? await send([probe]) : [first];
+      const [outcome] = isProved(result) ? await send([probe]) : [first];
       if (outcome === undefined || !judge.isContradictedBy(outcome)) continue;
       counterexample = outcome;
       break;

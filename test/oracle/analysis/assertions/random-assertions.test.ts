@@ -2,7 +2,9 @@
  * Checks that real packets contradict no satisfied assertion, on random groups of tenants. OVSDB_TEST_ASSERTIONS is the
  * number of satisfied assertions to test.
  */
+
 import { beforeAll, expect, test } from "vitest";
+import { isProved } from "#analysis/reachability/assertions/assertion-outcome";
 import { groupByKeys } from "#core/util/group-by";
 import { PacketOracle } from "#test/harness/packets/packet-oracle";
 import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
@@ -71,11 +73,11 @@ test(`real packets contradict none of ${SATISFIED_COUNT} satisfied assertions ab
 });
 
 function isTested({ state, probeCount }: CheckedAssertion): boolean {
-  return state === "satisfied" && probeCount > 0;
+  return isProved({ state }) && probeCount > 0;
 }
 
 function isContradicted({ state, counterexample }: CheckedAssertion): boolean {
-  return state === "satisfied" && counterexample !== null;
+  return isProved({ state }) && counterexample !== null;
 }
 
 function countResults(assertions: readonly CheckedAssertion[], outcomes: readonly ProbeOutcome[]) {

@@ -48,7 +48,8 @@ export function judgeAssertions(observation: Observation): AssertionJudgement {
   const wrong: string[] = [];
   const excuses: LimitName[] = [];
   for (const result of results) {
-    const { assertion, key, state, reason } = result;
+    const { assertion, key, reason } = result;
+    const state = result.state === "obsolete" ? "satisfied" : result.state;
     if (state !== "satisfied" && state !== "violated") excuses.push("assertion-undecided");
     const refuting =
       casesByText

@@ -162,7 +162,7 @@ test.for<[string, RegExp, Change, object?]>([
         .route(LR1, "0.0.0.0/0", "100.64.0.2"),
     { to: "az1/blue" },
   ],
-  ["a tenant on the same physical network", /^satisfied/, addSeparateTenant, { to: "az1/green" }],
+  ["a detached tenant on the same physical network", /^obsolete/, addSeparateTenant, { to: "az1/green" }],
   [
     "a route to a tenant on the same physical network",
     /^violated/,

@@ -53,10 +53,10 @@ const CASES: readonly [string, ChainedMutation, object, both: string, fromAz1: s
     "undecided undecided",
   ],
   [
-    "a router of another tenant",
+    "a router that is not attached",
     addOtherTenant,
     { to: "az2/blue" },
-    "violated satisfied",
+    "violated obsolete",
     "undecided undecided",
   ],
   [

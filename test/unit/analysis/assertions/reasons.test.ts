@@ -57,8 +57,14 @@ test.each<[string, string, Change, object]>([
   ],
   ["a detached source", "violated: az1/green is not connected to ts1", addGreen, { from: "az1/green" }],
   [
-    "two detached ends",
+    "two detached ends that are linked",
     "unknown: az1/green is not connected to ts1",
+    (layout) => addGreen(layout.connect("az1/teal", "ls4", "10.0.4.2/24")),
+    { from: "az1/green", to: "az1/teal", ...FORBIDDEN },
+  ],
+  [
+    "two detached ends",
+    "obsolete: az1/green is not attached",
     (layout) => addGreen(layout.connect("az2/green", "ls4", "10.0.5.1/24")),
     { from: "az1/green", to: "az2/green", ...FORBIDDEN },
   ],

@@ -7,6 +7,7 @@ import {
   describeAssertionResult,
   evaluateAssertions,
   findAssertedRouters,
+  isProved,
   listAssertedZones,
 } from "#analysis/reachability/index";
 import type { RowRef } from "#core/model/index";
@@ -79,7 +80,7 @@ const listLostProofs = memoizeByIdentity(({ unchanged, after }: SimulatedChange)
   // evaluated.
   if (unproved.length === 0) return [];
   const proved = new Set(
-    evaluateAssertions(unchanged).flatMap(({ key, state }) => (state === "satisfied" ? key : [])),
+    evaluateAssertions(unchanged).flatMap((result) => (isProved(result) ? result.key : [])),
   );
   return unproved.filter(({ key }) => proved.has(key));
 });

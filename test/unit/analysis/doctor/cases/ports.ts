@@ -377,6 +377,25 @@ export const PORT_CASES: readonly CheckCase[] = [
     nearMiss: (fixture) => addAssertion(addHosts(fixture), { to_prefix: "10.0.2.0/24" }),
   },
   {
+    code: "IC0661",
+    mutate: (fixture) =>
+      addAssertion(
+        fixture.add("az2.nb", "Logical_Router", { name: "blue" }).add("az2.sb", "Datapath_Binding", {
+          _uuid: "blue",
+          tunnel_key: 9,
+          nb_uuid: labelToUuid("nb", "Logical_Router", "blue"),
+        }),
+        {
+          to: "az2/blue",
+          expect: "unreachable",
+        },
+      ),
+    findings: ["IC0661 warning"],
+    fix: [],
+    nearMiss: (fixture) => addAssertion(addHosts(fixture), { expect: "unreachable" }),
+    nearMissFindings: ["IC0652 error"],
+  },
+  {
     code: "IC0653",
     mutate: (fixture) => addAssertion(fixture, { to: "az2/lr9" }),
     findings: ["IC0653 warning"],
