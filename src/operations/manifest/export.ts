@@ -8,17 +8,18 @@ import { compareNatural } from "#core/util/natural-order";
 import { ProblemError } from "#core/util/problem";
 import { holdsSecret } from "#core/util/secrets";
 import { suggestCommand } from "#core/util/suggested-commands";
-import { listSelectedDomains } from "#deployment/scope/select-domains";
+import type { RoutingDomain } from "#deployment/domains/routing-domains";
 import type { DomainSelector } from "#deployment/state/deployment-scope";
 import { DOMAIN_SELECTOR } from "#deployment/state/deployment-scope";
 import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
 import { DEPLOYMENT, UNNAMED_ZONE } from "#deployment/state/deployment-state";
 import { isTransitSettingKey } from "./apply-ic.ts";
 import { listGroupPriorities, listLivePorts, listPriorities } from "./existing-ports.ts";
+import { listExportedDomains } from "./exported-tenants.ts";
 import type { AttachmentManifest, ChassisPriorities, Manifest, ZoneManifest } from "./manifest.ts";
 import { MAP_COLUMNS } from "./manifest.ts";
 import { getUndrainedOptions, isOwnershipKey } from "./ownership.ts";
-import { chooseManifestName, selectTenantRows } from "./tenant-rows.ts";
+import { chooseManifestName, listSharedSwitches, selectTenantRows } from "./tenant-rows.ts";
 
 /** Selects the rows to export. */
 type RowFilter = (row: { readonly _uuid: Uuid }) => boolean;
@@ -27,8 +28,9 @@ type RowFilter = (row: { readonly _uuid: Uuid }) => boolean;
  * Exports the current configuration as a manifest, like `ovn-icctl export`. Omits unnamed and unavailable zones,
  * and the keys whose values are secrets by the rules of ovn-icctl-gather(8).
  *
- * With a `selector`, the manifest has a name and describes only the selected routing domains: it omits global and
- * zone options, and only refers to the HA chassis groups that other ports share.
+ * With a `selector`, the manifest has a name and describes only the selected tenants: it omits global and zone
+ * options, and only refers to the HA chassis groups that other ports share. For a tenant of a hub (`shared: true`),
+ * it also omits the hub and the other tenants, unless the selector names the hub.
  *
  * @param deployment the whole deployment, because a part of it does not show which rows are shared
  * @throws ProblemError if IC-NB is unavailable, if a selected name is unknown, or if `deployment` is only a part
@@ -78,10 +80,28 @@ function exportSelection(deployment: DeploymentState, selector: DomainSelector |
       hints: ["pass the whole deployment and a selector"],
     });
   if (selector === null) return { version: 1, ...exportRows(deployment, () => true) };
-  const domains = listSelectedDomains(deployment, selector);
+  const domains = listExportedDomains(deployment, selector);
   const rows = selectTenantRows(deployment, domains);
   const name = chooseManifestName(deployment, domains, rows);
-  return { version: 1, name, ...exportRows(deployment, ({ _uuid }) => rows.has(_uuid)) };
+  const { transit_switches, ...sections } = exportRows(deployment, ({ _uuid }) => rows.has(_uuid));
+  const switches = { ...exportSharedAssertions(deployment, domains, name), ...transit_switches };
+  return {
+    version: 1,
+    name,
+    ...omitEmpty({ transit_switches: toSortedRecord(Object.entries(switches)) }),
+    ...sections,
+  };
+}
+
+/** Exports the assertions that `owner` has stored on the switches that it shares. `apply` would otherwise remove them. */
+function exportSharedAssertions({ ic }: DeploymentState, domains: readonly RoutingDomain[], owner: string) {
+  return Object.fromEntries(
+    listSharedSwitches(ic, domains).flatMap(({ name, external_ids }) =>
+      listStoredAssertions(external_ids)
+        .filter(({ manifest, assertions }) => manifest === owner && assertions.length > 0)
+        .map(({ assertions }) => [name, { assertions }] as const),
+    ),
+  );
 }
 
 function exportRows({ ic, loadedZones }: DeploymentState, isSelected: RowFilter): Omit<Manifest, "version"> {

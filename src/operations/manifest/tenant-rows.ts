@@ -2,6 +2,8 @@
 import { createHash } from "node:crypto";
 import type { Uuid } from "ovsdb-client-ts";
 import type { ZoneView } from "#core/model/index";
+import { ASSERTIONS_KEY_PREFIX } from "#core/model/transit/assertions";
+import type { TransitSwitch } from "#core/schema/ic-nb";
 import { compareNatural } from "#core/util/natural-order";
 import type { RoutingDomain } from "#deployment/domains/routing-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
@@ -47,7 +49,7 @@ export function selectTenantRows(
   domains: readonly RoutingDomain[],
 ): Set<Uuid> {
   const transits = domains.flatMap(({ transitSwitches, transitRouters, tenants }) => [
-    // If route tags divide a switch among several tenants, the switch belongs to none of them.
+    // A switch that several tenants share belongs to none of them.
     ...transitSwitches
       .filter((name) => !tenants?.has(name))
       .flatMap((name) => ic.icNbIndexes.transitSwitchByName.get(name) ?? []),
@@ -63,6 +65,12 @@ export function selectTenantRows(
       ),
     ),
   ]);
+}
+
+/** Lists the transit switches that the domains share with other tenants. */
+export function listSharedSwitches(ic: ZoneView, domains: readonly RoutingDomain[]): TransitSwitch[] {
+  const names = new Set(domains.flatMap(({ tenants }) => [...(tenants?.keys() ?? [])]));
+  return [...names].flatMap((name) => ic.icNbIndexes.transitSwitchByName.get(name) ?? []);
 }
 
 function listZoneRows(view: ZoneView, routerUuids: readonly string[]): Uuid[] {
@@ -94,7 +102,7 @@ function listZoneRows(view: ZoneView, routerUuids: readonly string[]): Uuid[] {
  * Chooses the name of a manifest that exports `rows`.
  *
  * If one manifest already owns the rows, its name is reused. Otherwise, the result is an unused name that is
- * derived from the first transit switch or route tag. An unused name is also chosen in these cases:
+ * derived from the first transit switch, route tag or router. An unused name is also chosen in these cases:
  * - The owner also has rows or keys outside `rows`. Applying the export under its name would remove them.
  * - The rows are divided among several manifests, so the export cannot replace any of them.
  */
@@ -105,10 +113,15 @@ export function chooseManifestName(
 ): string {
   const [inside, outside] = [new Set<string>(), new Set([DEFAULT_MANIFEST_NAME])];
   const portOwners = new Set<string>();
+  const shared = new Map<Uuid, TransitSwitch>(
+    listSharedSwitches(deployment.ic, domains).map((row) => [row._uuid, omitAssertions(row)]),
+  );
   for (const [table, all] of listOwnedTables(deployment))
     for (const row of all) {
       const isInside = rows.has(row._uuid);
-      for (const owner of listOwners(table, row)) (isInside ? inside : outside).add(owner);
+      // The export keeps its owner's assertions on a shared switch, so they do not count as outside.
+      const counted = isInside ? row : (shared.get(row._uuid) ?? row);
+      for (const owner of listOwners(table, counted)) (isInside ? inside : outside).add(owner);
       const creator = isInside && table.endsWith("_Port") ? getCreator(table, row) : undefined;
       if (creator !== undefined) portOwners.add(creator);
     }
@@ -125,12 +138,17 @@ export function chooseManifestName(
     domains.flatMap(({ transitRouters }) => transitRouters),
     domains.flatMap(({ routers }) => routers.flatMap(({ name }) => name ?? [])),
   ].flatMap((names) => names.sort(compareNatural));
-  const isUsed = (name: string) => inside.has(name) || outside.has(name);
+  const used = listAllOwners(deployment).add(DEFAULT_MANIFEST_NAME);
   let name = first.replace(/[^\w.-]/g, "_");
-  if (name === first && name !== "" && !isUsed(name)) return name;
+  if (name === first && name !== "" && !used.has(name)) return name;
   // The suffix keeps names apart that differ only in the replaced characters.
   const suffix = `-${createHash("sha256").update(first).digest("hex").slice(0, 8)}`;
   do name += suffix;
-  while (isUsed(name));
+  while (used.has(name));
   return name;
+}
+
+function omitAssertions(row: TransitSwitch): TransitSwitch {
+  const kept = [...row.external_ids].filter(([key]) => !key.startsWith(ASSERTIONS_KEY_PREFIX));
+  return { ...row, external_ids: new Map(kept) };
 }
