@@ -53,6 +53,8 @@ const FAST_TIER = [
 const TOO_SLOW = [
   "packages/ovsdb-client-ts/test/relays/relay-manager.test.ts",
   "test/integration/operations/planning/offline-plans.test.ts",
+  "test/integration/operations/planning/offboarding.test.ts",
+  "test/integration/operations/planning/renumbering.test.ts",
   "test/unit/analysis/absent-databases.test.ts",
   "test/unit/analysis/doctor/platforms.test.ts",
   "test/unit/analysis/loss-agreement.test.ts",

@@ -57,6 +57,11 @@ export class AddressPool {
     for (const host of hostKeys(addresses)) this.#hosts.add(host);
   }
 
+  /** Checks that no port has an address, and that it is neither reserved nor marked as used. */
+  isFree(address: Prefix): boolean {
+    return !this.#hosts.has(formatAddress(address));
+  }
+
   /** Lists the addresses that `owner` has reserved, in network order. */
   reservedBy(owner: string): string[] {
     return this.allocations
@@ -82,7 +87,7 @@ export class AddressPool {
   nextFreeAddresses(): (string | null)[] {
     const findFreeAddress = this.#isIncusManaged ? findHighestFreeAddress : findLowestFreeAddress;
     return this.networks.map((network) => {
-      const free = findFreeAddress(network, (address) => this.#hosts.has(formatAddress(address)));
+      const free = findFreeAddress(network, (address) => !this.isFree(address));
       return free && formatPrefix(free);
     });
   }

@@ -16,9 +16,18 @@ import type { ChangeSession } from "../pipeline/index.ts";
 import { listObsoleteIcObjects } from "./apply-ic.ts";
 import type { DesiredAttachment, ZoneRequest } from "./apply-zone.ts";
 import { listDesiredAttachments, listObsoleteAttachments, locateAttachment } from "./apply-zone.ts";
+import type { Claim } from "./claims.ts";
 import { findExistingPort, findRouter, findWithdrawnPort, listAttachedPorts } from "./existing-ports.ts";
 import { withLocation } from "./location.ts";
 import type { Manifest } from "./manifest.ts";
+import type { MisplacedPort, RenumberedPort } from "./renumbering.ts";
+import {
+  describeRenumbering,
+  findDeclaredSubnets,
+  listMisplacedPorts,
+  renumberPorts,
+} from "./renumbering.ts";
+import type { PlannedAddresses } from "./stranded-addresses.ts";
 
 type IcNbTransaction = Transaction<Schemas["icNb"]>;
 
@@ -31,11 +40,12 @@ interface RouterAddresses {
 
 /**
  * Gives each new port without `networks` the addresses that `attach` would choose, and reserves all addresses that
- * are new on a port. An existing port keeps its addresses.
+ * are new on a port. An existing port keeps its addresses, unless its switch is renumbered.
  *
  * @param edit the edit of `planIcApply`
  * @param retained the manifests whose transit switches are not pruned
  * @param isDenied the result of `isReservationDenied`
+ * @param claims the result of `listClaims`
  * @returns the completed requests, `edit` with the changes of the reservations, and the planned rows
  * @throws PreconditionError if a subnet has no free address, or if an allocated address cannot be reserved
  */
@@ -44,17 +54,26 @@ export function allocateAddresses(
   edit: DatabaseEdit<"icNb">,
   manifests: readonly Manifest[],
   requests: readonly ZoneRequest[],
-  { retained, isDenied }: { readonly retained: readonly Manifest[]; readonly isDenied: boolean },
-): {
-  readonly zones: ZoneRequest[];
+  {
+    retained,
+    isDenied,
+    claims,
+  }: {
+    readonly retained: readonly Manifest[];
+    readonly isDenied: boolean;
+    readonly claims: readonly Claim[];
+  },
+): PlannedAddresses & {
   readonly icEdit: DatabaseEdit<"icNb">;
-  readonly planned: IcNbTransaction;
   readonly warnings: Problem[];
 } {
   // This transaction is never committed. It shows the switches with the subnets that the manifests give them.
   const planned = session.icNb.draft();
   edit.fill(planned);
   const allocator = new AddressAllocator(session, planned, manifests);
+  const switches = findDeclaredSubnets(session.deployment(), planned, manifests);
+  // Existing ports choose first, so that they can keep their host numbers.
+  const renumbered = allocator.renumber(listMisplacedPorts(session.deployment(), switches, requests, claims));
   const zones = requests.map((request) => ({
     ...request,
     attachments: request.attachments.map((attachment) => allocator.complete(request.zone, attachment)),
@@ -67,20 +86,22 @@ export function allocateAddresses(
         )
       : [],
   );
-  const released = requests
+  const released = zones
     .flatMap((request) => listReleasedAddresses(session, request))
     .filter(({ transitSwitch }) => !deleted.has(transitSwitch));
   for (const entry of released) updateReservations(planned, entry, "release");
   const written = zones.flatMap((request) => listNewAddresses(session, request));
   const reserved = omitTakenAddresses(planned, written);
+  const result = { zones, planned, switches, renumbered };
+  const warnings = describeRenumbering(renumbered);
   if (isDenied) {
     for (const entry of reserved) updateReservations(planned, entry, "reserve");
     const isExplicit = (name: string, address: string) =>
       !allocator.allocations.some(
         (allocation) => allocation.transitSwitch === name && allocation.addresses.includes(address),
       );
-    const warnings = describeDeniedReservations(session, planned, isExplicit);
-    return { zones, icEdit: edit, planned, warnings };
+    const denied = describeDeniedReservations(session, planned, isExplicit);
+    return { ...result, icEdit: edit, warnings: [...warnings, ...denied] };
   }
   const fill = (txn: IcNbTransaction): void => {
     edit.fill(txn);
@@ -90,7 +111,7 @@ export function allocateAddresses(
     for (const entry of released) updateReservations(txn, entry, "release");
     for (const entry of reserved) updateReservations(txn, entry, "reserve");
   };
-  return { zones, icEdit: { ...edit, fill }, planned, warnings: [] };
+  return { ...result, icEdit: { ...edit, fill }, warnings };
 }
 
 /** Chooses addresses that differ from those of all existing, declared and previously allocated ports. */
@@ -99,6 +120,7 @@ class AddressAllocator {
   readonly #session: ChangeSession;
   readonly #planned: IcNbTransaction;
   readonly #pools = new Map<string, AddressPool>();
+  readonly #renumbered = new Map<DesiredAttachment, string[]>();
   /** The declared and allocated addresses, by transit switch and by router. */
   readonly #bySwitch: Map<string, RouterAddresses[]>;
   readonly #byRouter: Map<string, RouterAddresses[]>;
@@ -119,11 +141,23 @@ class AddressAllocator {
     this.#byRouter = groupByKeys(declared, ({ owner }) => [owner]);
   }
 
+  /** Chooses the new addresses of existing ports. `complete` then returns them. */
+  renumber(ports: readonly MisplacedPort[]): RenumberedPort[] {
+    const renumbered = renumberPorts(ports, (name) => this.#getPool(name));
+    for (const { attachment, owner, kept, added } of renumbered) {
+      this.#renumbered.set(attachment, [...kept, ...added]);
+      this.#record({ transitSwitch: attachment.transitSwitch, owner, addresses: added });
+    }
+    return renumbered;
+  }
+
   /** Returns the attachment, with addresses if it needs any. */
   complete(zone: string, attachment: DesiredAttachment): DesiredAttachment {
     const { router, transitSwitch, spec } = attachment;
     const view = this.#session.deployment().loadedZones.get(zone)?.view;
     if (spec.networks !== undefined || view === undefined) return attachment;
+    const moved = this.#renumbered.get(attachment);
+    if (moved !== undefined) return { ...attachment, spec: { ...spec, networks: moved } };
     // The reservations of a withdrawn port were deleted with its switch.
     const withdrawn = findWithdrawnPort(view, attachment)?.routerPort.networks;
     if (withdrawn !== undefined) return { ...attachment, spec: { ...spec, networks: withdrawn } };
@@ -139,14 +173,18 @@ class AddressAllocator {
     const networks = withLocation(locateAttachment(zone, attachment), () =>
       chooseAddresses(databases, pool, { transitSwitch, owner, kept }),
     );
-    const allocation = { transitSwitch, owner, addresses: networks };
-    for (const list of [this.allocations, this.#bySwitch.get(transitSwitch), this.#byRouter.get(owner)])
-      list?.push(allocation);
+    this.#record({ transitSwitch, owner, addresses: networks });
     pool.markUsed(networks);
     // The switch had no subnet, so this first address defines its network. Discard the cached pool, so that
     // the next address is allocated in that network.
     if (pool.networks.length === 0) this.#pools.delete(transitSwitch);
     return { ...attachment, spec: { ...spec, networks } };
+  }
+
+  #record(allocation: RouterAddresses): void {
+    const { transitSwitch, owner } = allocation;
+    for (const list of [this.allocations, this.#bySwitch.get(transitSwitch), this.#byRouter.get(owner)])
+      list?.push(allocation);
   }
 
   #getPool(name: string): AddressPool | undefined {

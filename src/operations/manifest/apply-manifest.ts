@@ -36,8 +36,10 @@ import { ManifestError, withLocation } from "./location.ts";
 import type { Manifest } from "./manifest.ts";
 import { getManifestName } from "./manifest.ts";
 import { describeObsoleteObjects, findReplacedManifests, listObsoleteObjects } from "./obsolete-objects.ts";
+import { checkDeletedManifests, toEmptyManifest } from "./offboarding.ts";
 import { getCreator } from "./ownership.ts";
 import { requireKnownReferences, requireSharedTransits } from "./references.ts";
+import { findStrandedAddresses } from "./stranded-addresses.ts";
 import { listAllOwners } from "./tenant-rows.ts";
 import { findAttachmentErrors, findDrainWarnings, findIcErrors, findUnmanagedOptions } from "./validate.ts";
 import { omitOtherZones, retainAssertedSwitches, retainSharedRows, selectZones } from "./zone-part.ts";
@@ -50,6 +52,8 @@ export interface ApplyManifestOptions extends ChangeOptions {
   readonly prune?: boolean | undefined;
   /** Makes the manifest the owner of the existing objects that it lists and that have no owner. Default: false. */
   readonly adopt?: boolean | undefined;
+  /** Removes everything that the manifests' names own, instead of applying them. Implies `prune`. Default: false. */
+  readonly delete?: boolean;
   /** Warns about the other manifests that own objects or keys, except for `ignore_owners`. Default: false. */
   readonly reportOtherOwners?: boolean | undefined;
   /** Returns the source of a manifest's entry for error messages, such as `red.yaml:4:3`. Default: none is named. */
@@ -61,6 +65,7 @@ const APPLY_OPTIONS = is.object<ApplyManifestOptions>({
   zones: is.defined(is.strings),
   prune: is.boolean,
   adopt: is.boolean,
+  delete: is.defined(is.boolean),
   reportOtherOwners: is.boolean,
   locate: is.function,
 });
@@ -81,6 +86,7 @@ export interface ApplyManifestResult extends ChangeResult {
  * @throws ProblemError if the manifest names an unknown zone, router or transit switch, or a zone cannot be read
  * @throws ProblemError if a manifest violates `json-schema/interconnection.json`, or has an undefined value
  * @throws ProblemError if two manifests have the same name or claim the same port
+ * @throws ProblemError with `delete`, if a manifest lists none of the ports that its name owns
  * @example await applyManifest(session, { version: 1, transit_switches: { ts1: {} } });
  */
 export async function applyManifest(
@@ -100,6 +106,7 @@ export async function applyManifest(
     const build = async () => {
       const isDenied = await isReservationDenied(session);
       await addManifestRows(session, manifests);
+      if (options.delete) return buildDeletion(session, manifests, options, isDenied);
       if (options.reportOtherOwners) otherOwners = listOtherOwners(session.deployment(), manifests);
       const request = buildRequest(session, manifests, options, { isDenied, otherOwners });
       ({ drift } = request);
@@ -205,12 +212,14 @@ function buildRequest(
   const allocation = allocateAddresses(session, planIcApply(shared, selection), shared, requests, {
     retained,
     isDenied,
+    claims,
   });
   const { zones, icEdit, planned } = allocation;
   requireSharedTransits(deployment, planned, manifests, requests);
   const deletions = prune ? [...zones.map(planChassisGroupPrune), planIcPrune(retained)] : [];
   const obsolete = listObsoleteObjects(session, retained, zones);
   errors.push(findReplacedManifests(deployment, shared, obsolete));
+  errors.push(findStrandedAddresses(deployment, allocation, prune ? obsolete : []));
   const adoption = adopt ? planAdoption(deployment, claims, zones) : null;
   warnings.push(adoption?.warnings ?? findUnownedObjects(claims));
   if (prune) warnings.push(findUnusedNames(deployment, manifests));
@@ -240,6 +249,22 @@ function buildRequest(
     scopes: manifests.flatMap((manifest) => listScopes(manifest, prune)),
     detachments: prune ? manifests.flatMap(listPossibleDetachments) : [],
   };
+}
+
+function buildDeletion(
+  session: ChangeSession,
+  manifests: readonly Manifest[],
+  options: ApplyManifestOptions,
+  isDenied: boolean,
+): ChangeRequest {
+  const { zones } = options;
+  // An empty manifest names no zone, so it would skip an unreadable one and leave the tenant attached there.
+  const parts = zones ? manifests.map((manifest) => omitOtherZones(manifest, zones)) : manifests;
+  requireReadableZones(session, parts, zones);
+  const warnings = checkDeletedManifests(session.deployment(), manifests);
+  const empty = manifests.map(toEmptyManifest);
+  const request = buildRequest(session, empty, { ...options, prune: true }, { isDenied, otherOwners: [] });
+  return { ...request, warnings: [...warnings, ...(request.warnings ?? [])] };
 }
 
 /** The source is not part of the text, because the digest of a saved plan must not depend on file names. */
@@ -287,7 +312,9 @@ function findUnusedNames(deployment: DeploymentState, manifests: readonly Manife
     return {
       zone: null,
       text: `manifest "${name}" owns no transit switches or ports to prune`,
-      hints: ["check its name; the owner of an object is in external_ids:ovn-ic-apply"],
+      hints: [
+        "unless it was already removed, check its name; the owner of an object is in external_ids:ovn-ic-apply",
+      ],
     };
   });
 }

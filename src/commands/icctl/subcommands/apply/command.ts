@@ -1,4 +1,4 @@
-import { Command } from "commander";
+import { Command, Option } from "commander";
 import type { WriteOptions } from "#commands/icctl/change/options";
 import { addWriteOptions } from "#commands/icctl/change/options";
 import { runOperation } from "#commands/icctl/change/run-change";
@@ -12,6 +12,7 @@ interface ApplyOptions extends WriteOptions {
   readonly zone?: readonly string[];
   readonly prune?: boolean;
   readonly adopt?: boolean;
+  readonly delete?: boolean;
 }
 
 export function applyCommand(): Command {
@@ -19,7 +20,8 @@ export function applyCommand(): Command {
     .argument("<MANIFEST...>", "Manifests in YAML or JSON, directories of them, or - for standard input")
     .addOption(zoneOption("Apply only the parts for these zones"))
     .option("--prune", "Delete previously applied objects that are no longer in the manifest")
-    .option("--adopt", "Take ownership of existing objects that the manifest lists");
+    .option("--adopt", "Take ownership of existing objects that the manifest lists")
+    .addOption(new Option("--delete", "Remove everything that the manifest owns").conflicts("adopt"));
   return addWriteOptions(command).action((files: string[], options: ApplyOptions) =>
     runSubcommand("apply", () => runApply(files, options)),
   );
@@ -27,11 +29,18 @@ export function applyCommand(): Command {
 
 async function runApply(paths: readonly string[], options: ApplyOptions): Promise<number> {
   const { readManifests } = await import("./read-manifest.ts");
-  const { manifests, ...sourceOptions } = await readManifests(paths);
+  const { manifests, ...sourceOptions } = await readManifests(paths, options.delete);
   const { zone: zones, prune, adopt } = options;
   return withChangeSession(options, async (session, ctlTargets) => {
     const { result, exitStatus } = await runOperation("apply", { ...options, ctlTargets }, (run) =>
-      applyManifest(session, manifests, { ...run, ...sourceOptions, ...(zones && { zones }), prune, adopt }),
+      applyManifest(session, manifests, {
+        ...run,
+        ...sourceOptions,
+        ...(zones && { zones }),
+        ...(options.delete && { delete: true }),
+        prune,
+        adopt,
+      }),
     );
     const { drift, otherOwners } = result;
     if (drift.length > 0 && options.json !== true)

@@ -6,13 +6,22 @@ import { CommandError } from "#commands/shared/index";
 import { getManifestName, MAP_COLUMNS } from "#operations/manifest/manifest";
 import { parseManifest } from "#operations/manifest/parse-manifest";
 
-/** Reads files and directories, and returns the manifests with the options that depend on their source. */
-export async function readManifests(paths: readonly string[]) {
+/**
+ * Reads files and directories, and returns the manifests with the options that depend on their source.
+ *
+ * @param isDeletion refuses a directory, because one missing file name would remove all tenants
+ */
+export async function readManifests(paths: readonly string[], isDeletion = false) {
   const files = paths.flatMap(listManifestFiles);
+  const directory = paths.find((path) => !files.includes(path));
+  if (isDeletion && directory !== undefined)
+    throw new CommandError(`${directory}: --delete does not accept a directory`, {
+      hints: ["name the file of each manifest to delete"],
+    });
   const sources = await Promise.all(files.map(readManifest));
   return {
     manifests: sources.map(({ manifest }) => manifest),
-    reportOtherOwners: paths.some((path) => !files.includes(path)),
+    reportOtherOwners: directory !== undefined,
     locate: (name: string, ...path: string[]) =>
       sources
         .flatMap(({ manifest, locate }) => (getManifestName(manifest) === name ? locate(path) : []))
