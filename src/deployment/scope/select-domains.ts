@@ -10,8 +10,9 @@ import { toPrintable } from "#core/util/printable";
 import { ProblemError } from "#core/util/problem";
 import type { ZoneRouter } from "../domains/domain-rows.ts";
 import { getDomainRows, hasTransit } from "../domains/domain-rows.ts";
-import type { RoutingDomainMember } from "../domains/routing-domains.ts";
-import { listRoutingDomains } from "../domains/routing-domains.ts";
+import type { RoutingDomain, RoutingDomainMember } from "../domains/routing-domains.ts";
+import { findRoutingDomain, listRoutingDomains } from "../domains/routing-domains.ts";
+import { listMemberTenantPorts, uniteTenants } from "../domains/tenant-domains.ts";
 import { expandTransitName, listNamedTransits } from "../names/transit-names.ts";
 import type { DomainSelector } from "../state/deployment-scope.ts";
 import { DOMAIN_SELECTOR, uniteSelectors } from "../state/deployment-scope.ts";
@@ -56,6 +57,25 @@ export function selectDomains(deployment: DeploymentState, selector: DomainSelec
 /** Like `selectDomains`, but unknown names select nothing, the limits are not checked, and no zone becomes ignored. */
 export function restrictToDomains(deployment: DeploymentState, selector: DomainSelector): DeploymentState {
   return buildScopedState(deployment, selector, RowCollector.search(deployment, selector));
+}
+
+/**
+ * Lists the routing domains that contain the selected switches and routers. The result differs from
+ * `selectDomains` in two ways:
+ * - It omits the domains that are related only through a fault, such as a duplicate tunnel key.
+ * - If route tags define tenants on a selected router's transit switch, only that router's tenants are
+ *   included.
+ *
+ * @throws ProblemError if a switch or router is unknown
+ */
+export function listSelectedDomains(deployment: DeploymentState, selector: DomainSelector): RoutingDomain[] {
+  requireKnownDomains(deployment, selector);
+  const members = listSelectedMembers(deployment, selector);
+  const domains = members.flatMap((member) => {
+    const ports = listMemberTenantPorts(deployment, member);
+    return ports.length > 0 ? uniteTenants(deployment, ports) : (findRoutingDomain(deployment, member) ?? []);
+  });
+  return [...new Set(domains)];
 }
 
 /** @throws ProblemError if a switch or router is unknown */
