@@ -71,7 +71,7 @@ export interface ReadOptions {
 
 const READ_OPTIONS = is.object<ReadOptions>({ routers: is.strings, everything: is.boolean });
 
-/** @internal The limits of a session, and the part of the deployment that it reads. */
+/** The limits of a session, and the part of the deployment that it reads. */
 export interface SessionSettings extends ConnectionLimits {
   /** If set, only these tables of the IC databases are read, and the zone databases are skipped. */
   readonly icTables?: IcTableSelection | undefined;
