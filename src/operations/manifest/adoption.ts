@@ -26,11 +26,12 @@ export function planAdoption(
   const { adoptable, obstacles } = classifyClaims(claims);
   const adopt = (txn: AnyTransaction, zone: string | null): void => {
     const location = zone === null ? "IC-NB" : `zone ${zone}`;
-    for (const { manifest: owner, row, keyRow = row, keys } of adoptable.filter(
+    for (const { manifest: owner, kind, row, keyRow = row, keys } of adoptable.filter(
       (claim) => claim.zone === zone,
     )) {
       adoptRow(txn, { ...row, location }, owner);
-      adoptKeys(txn, keyRow, { owner, keys });
+      // A port has one manifest. A prune of its previous one must not remove the filters that the new one lists.
+      adoptKeys(txn, keyRow, { owner, keys }, kind === "ports");
     }
   };
   const zoneEdits = requests.map((request): DatabaseEdit => {

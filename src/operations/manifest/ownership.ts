@@ -248,19 +248,24 @@ export function adoptRow(txn: AnyTransaction, { table, uuid, location }: Located
 /**
  * Makes a manifest the owner of its declared keys that have no owner. Such a key has no earlier value, so it is
  * deleted when it is removed from the manifest.
+ *
+ * @param takesOver whether the keys of other manifests are adopted too, with their earlier values
  */
 export function adoptKeys(
   txn: AnyTransaction,
   { table, uuid }: Pick<LocatedRow, "table" | "uuid">,
   declaration: KeyDeclaration,
+  takesOver = false,
 ): void {
   const row = txn.get(table, uuid);
   if (row === undefined) return;
   const recordColumn = getRecordColumn(table);
   for (const { owner, recordKey, value } of listEntries(declaration)) {
-    if (value === undefined || toMap(row[recordColumn]).has(recordKey)) continue;
+    const record = toMap(row[recordColumn]).get(recordKey);
+    const holder = record === undefined ? undefined : parseRecord(record);
+    if (holder === undefined ? value === undefined : !takesOver || holder.owner === owner) continue;
     txn.verify(table, uuid, [recordColumn]);
-    txn.setKey(table, uuid, recordColumn, recordKey, owner);
+    txn.setKey(table, uuid, recordColumn, recordKey, formatRecord(owner, holder?.earlierValue));
   }
 }
 
