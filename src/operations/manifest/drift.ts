@@ -13,11 +13,19 @@ import {
 import type { Schemas, ZoneView } from "#core/model/index";
 import { isSharedTransit } from "#core/model/transit/shared-transits";
 import { listTransitSwitchPorts } from "#core/model/transit/transit-ports";
-import { ROUTER_PORT_OPTION, WITHDRAWN_KEY } from "#core/schema/keys/index";
+import {
+  AGGREGATE_OPTION,
+  FILTER_ADVERTISE_OPTION,
+  FILTER_LEARN_OPTION,
+  ROUTE_TAG_OPTION,
+  ROUTER_PORT_OPTION,
+  TAG_RULES_OPTION,
+  WITHDRAWN_KEY,
+} from "#core/schema/keys/index";
 import type { LogicalSwitchPort } from "#core/schema/nb";
 import { compareNatural } from "#core/util/natural-order";
 import type { Hint, Problem } from "#core/util/problem";
-import { suggestArgv, suggestCommand } from "#core/util/suggested-commands";
+import { suggestArgv } from "#core/util/suggested-commands";
 import { summarizeNames } from "#core/util/summarize-names";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isPeer } from "#deployment/state/deployment-state";
@@ -208,7 +216,8 @@ interface ListedPort extends AttachedPort {
   place(): string;
 }
 
-function findUnlistedOptions({ zone, attachment, routerPort, place }: ListedPort): Drift[] {
+function findUnlistedOptions(port: ListedPort): Drift[] {
+  const { zone, attachment, routerPort, place } = port;
   const { owner: manifest, spec } = attachment;
   return [...routerPort.options]
     .filter(([key]) => key.startsWith("ic-") && !Object.hasOwn(spec.options ?? {}, key))
@@ -219,12 +228,38 @@ function findUnlistedOptions({ zone, attachment, routerPort, place }: ListedPort
       port: routerPort.name,
       zone,
       text: `${key}=${value} on port ${routerPort.name} is not in manifest "${manifest}"`,
-      // The removal of a filter can join tenants, so it goes through a plan instead of ovn-nbctl.
-      hints: [
-        `to keep it, add it to the options of the port in ${place()}`,
-        `to remove it, add "${key}: null" there, and run ${suggestCommand("apply")} with the manifest`,
-      ],
+      // Listing comes first, because the removal of a filter can join tenants.
+      hints: [`to keep it, list it under the port's "options" in ${place()}`, suggestRemoval(port, key)],
     }));
+}
+
+/** Prefers `attach`, because it refuses a removal that joins tenants. */
+function suggestRemoval(port: ListedPort, key: string): Hint {
+  const settings = [
+    [FILTER_LEARN_OPTION, "--learn=all"],
+    [FILTER_ADVERTISE_OPTION, "--advertise=all"],
+    [TAG_RULES_OPTION, "--learn-tags=all"],
+    [ROUTE_TAG_OPTION, "--tag=none"],
+    [AGGREGATE_OPTION, "--aggregate=none"],
+  ] as const;
+  const setting = settings.find(([{ name }]) => name === key)?.[1];
+  if (setting !== undefined) return { text: "to remove it", argv: suggestAttach(port, setting) };
+  const argv = ["ovn-nbctl", "remove", "Logical_Router_Port", port.routerPort.name, "options", key];
+  return { text: "to remove it, unless it keeps tenants apart", argv };
+}
+
+function suggestAttach(
+  { zone, attachment, transitSwitch, routerPort }: ListedPort,
+  ...options: string[]
+): string[] {
+  return suggestArgv(
+    "attach",
+    `${zone}/${attachment.router}`,
+    transitSwitch,
+    "--router-port",
+    routerPort.name,
+    ...options,
+  );
 }
 
 function findDisabledPorts({ zone, attachment, routerPort, switchPort }: ListedPort): Drift[] {
@@ -248,8 +283,8 @@ function findDisabledPorts({ zone, attachment, routerPort, switchPort }: ListedP
 
 /** @param gateways the names of the zone's interconnection gateways */
 function findLostGateways(port: ListedPort, view: ZoneView, gateways: readonly string[]): Drift[] {
-  const { zone, attachment, routerPort, transitSwitch, place } = port;
-  const { owner: manifest, router, spec } = attachment;
+  const { zone, attachment, routerPort, place } = port;
+  const { owner: manifest, spec } = attachment;
   const current = listAssignedGateways(view, routerPort);
   // The plan itself sets the gateways that the manifest lists, and chooses again for a port without any.
   if (spec.gateway_chassis !== undefined || spec.ha_chassis_group !== undefined || current.length === 0)
@@ -265,14 +300,7 @@ function findLostGateways(port: ListedPort, view: ZoneView, gateways: readonly s
     "--gateway",
     `${name}:${Math.max(1, FIRST_GATEWAY_PRIORITY - i)}`,
   ]);
-  const argv = suggestArgv(
-    "attach",
-    `${zone}/${router}`,
-    transitSwitch,
-    "--router-port",
-    routerPort.name,
-    ...options,
-  );
+  const argv = suggestAttach(port, ...options);
   const [subject] = summarizeNames("gateway", lost);
   return [
     {

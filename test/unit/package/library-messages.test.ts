@@ -17,7 +17,7 @@ const PROGRAM = String.raw`\bov(?:n|s|sdb)-[a-z-]+`;
 /** A program, at most two words, and options: a command that the reader can run. */
 const SUGGESTED_COMMAND = new RegExp(String.raw`${PROGRAM}(?: [\w-]+){0,2}(?: --\S+)+`, "g");
 const PROGRAM_NAME = new RegExp(`^${PROGRAM}$`);
-const COMMAND_BUILDER = /"(suggestArgv|suggestCommand|reverseArgv)"/;
+const COMMAND_BUILDER = /"(suggest[A-Z]\w+|reverseArgv)"/;
 const OVN_CTL_OPTION = /--db-ic-[ns]b-schema/g;
 const OPTION = /(?<![\w-])--[a-zA-Z$]/;
 const CONFIG_FILE = /config(uration)? file/;

@@ -22,7 +22,7 @@ import { suggestCommand } from "#core/util/suggested-commands";
 import { summarizeNames } from "#core/util/summarize-names";
 import type { Drift } from "#operations/manifest/drift";
 import { isOwnershipKey, namesCreatorKey } from "#operations/manifest/ownership";
-import type { ChangeResult, EditPlan, EditStep, StoredState, Verification } from "#operations/pipeline/index";
+import type { ChangeResult, EditPlan, EditStep, Verification } from "#operations/pipeline/index";
 import { redactRow } from "#operations/pipeline/index";
 import { addHintTarget } from "../databases/ctl-target.ts";
 import { formatTransaction } from "../format/shell-command.ts";
@@ -70,12 +70,6 @@ export function describeResult(result: ChangeResult & { readonly drift?: readonl
         ? undefined
         : { ...verification, findings: verification.findings.map(toProblemJson) },
   };
-}
-
-/** States that a plan was made on files, and how old they are. */
-export function formatStoredState({ kind, time }: StoredState): string {
-  const source = kind === "snapshot" ? "a snapshot taken" : "database files last written";
-  return `Planned against ${source} at ${toPrintable(time)}. Liveness was not tested.\n`;
 }
 
 /** Lists the databases that an unfinished change has and has not modified. */

@@ -36,7 +36,7 @@ export function formatPlanEffects(
     ...(predictedFailure === null
       ? []
       : [`  ${palette.failed(`the monitor will report a failure: ${toPrintable(predictedFailure)}`)}`]),
-    ...(isHarmlessLoss ? ["  no reachable path is lost"] : []),
+    ...(isHarmlessLoss ? ["  no reachable path between zones is lost"] : []),
     ...(unknownZones.length > 0
       ? [`  ${palette.warning(`not simulated in ${toPrintable(unknownZones.join(", "))}`)}`]
       : []),

@@ -110,9 +110,10 @@ function savePlan(file: string, command: string, result: ChangeResult): void {
   } catch (error) {
     throw error instanceof ProblemError ? new ChangeError(error, { ...result, status: "failed" }) : error;
   }
+  const replaced = result.plan.storedState === null ? "--dry-run --out" : "--dry-run --out --from";
   writeEscaped(
     2,
-    `Saved the plan to ${file}. To apply it, repeat the command with --plan instead of --dry-run --out.\n`,
+    `Saved the plan to ${file}. To apply it, repeat the command with --plan instead of ${replaced}.\n`,
   );
 }
 

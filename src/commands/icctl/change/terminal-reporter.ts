@@ -8,8 +8,9 @@ import { hideProgress, showProgress } from "#commands/shared/progress";
 import { TerminationSignals } from "#commands/shared/termination-signals";
 import { toPrintable } from "#core/util/printable";
 import type { ChangeReporter, EditPlan, LockEvent } from "#operations/pipeline/index";
+import { describeStoredState } from "../format/stored-state.ts";
 import { promptConfirmation } from "./confirm.ts";
-import { formatPlan, formatProblems, formatStoredState } from "./format.ts";
+import { formatPlan, formatProblems } from "./format.ts";
 import { LockNotices } from "./lock-notices.ts";
 import type { WriteOptions } from "./options.ts";
 
@@ -75,7 +76,9 @@ export class TerminalReporter implements ChangeReporter {
     ]);
     // The note is part of the plan, so that a reviewer who gets only standard output sees it.
     if (plan.storedState !== null)
-      (json || omit === "all" ? printError : print)(formatStoredState(plan.storedState));
+      (json || omit === "all" ? printError : print)(
+        `Planned against ${describeStoredState(plan.storedState)}. Liveness was not tested.\n`,
+      );
     if (!json && omit !== "all" && plan.steps.length > 0) print(formatPlan(plan, stdout, this.#options));
     if (!json && omit === undefined && plan.steps.length === 0)
       print(this.#hasWritten ? "No further changes.\n" : "No changes.\n");

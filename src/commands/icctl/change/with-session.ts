@@ -3,7 +3,7 @@ import type { CtlTargets } from "#commands/shared/colors";
 import { getConnections } from "#commands/shared/databases/connections";
 import { selectDeployment } from "#commands/shared/databases/endpoints";
 import { CommandError } from "#commands/shared/index";
-import { TerminalError } from "#commands/shared/output";
+import { addClosingNote, TerminalError } from "#commands/shared/output";
 import { showProgress } from "#commands/shared/progress";
 import { ProblemError } from "#core/util/problem";
 import type { DomainSelector } from "#deployment/state/deployment-scope";
@@ -12,6 +12,7 @@ import type { IcTableSelection, SessionSettings } from "#operations/pipeline/ind
 import { ChangeSession, listWaivedZones } from "#operations/pipeline/index";
 import { setUpV8 } from "#platform/v8-tuning";
 import { addHintTarget, getCtlTargets } from "../databases/ctl-target.ts";
+import { describeStoredState } from "../format/stored-state.ts";
 import type { WriteOptions } from "./options.ts";
 
 /** The part of a deployment that a command needs. */
@@ -50,6 +51,11 @@ export async function withChangeSession<T>(
   try {
     return await work(session, ctlTargets);
   } catch (error) {
+    // An error that precedes the plan can be due to the age of the files, which only a plan states.
+    if (session.storedState !== null && !(error instanceof CommandError))
+      addClosingNote(
+        `note: the rows come from ${describeStoredState(session.storedState)}; newer rows are not known`,
+      );
     if (error instanceof ProblemError)
       throw new TerminalError(error, (hint) => addHintTarget(hint, ctlTargets));
     throw error instanceof OvsdbError ? new CommandError(error.message) : error;

@@ -429,7 +429,8 @@ export class ChangeSession {
       const reason = cause?.message ?? `no response within ${this.timeout / 1000} s`;
       const label = zone === null ? null : this.#endpoints.zones[zone]?.name;
       const owner = zone === null ? "" : label == null ? " of the local zone" : ` of zone ${label}`;
-      throw new ProblemError(`cannot read ${SCHEMAS[database].name}${owner}: ${reason}`, {
+      const failure = this.#stored === undefined ? "cannot read" : "the stored rows lack";
+      throw new ProblemError(`${failure} ${SCHEMAS[database].name}${owner}: ${reason}`, {
         code: cause === null ? "timeout" : getConnectionErrorCode(reason),
         hints: listRemoteHints(findEndpoint(this.#endpoints, replicated), reason),
         ...(cause && { cause }),

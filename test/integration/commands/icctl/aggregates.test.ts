@@ -55,7 +55,7 @@ test("write commands show that an aggregate loses no path, unless it is rejected
   const expectImpact = async (line: string, ...impact: string[]) => {
     const { stdout, stderr, status } = await run(line);
     const lines = stdout.split("Impact:\n")[1]?.trimEnd().split("\n");
-    const expected = [...impact, "no reachable path is lost"].map((text) => `  ${text}`);
+    const expected = [...impact, "no reachable path between zones is lost"].map((text) => `  ${text}`);
     expect(lines, stdout + stderr).toEqual([...expected, "Applied and verified."]);
     expect(status, stderr).toBe(0);
   };

@@ -238,3 +238,29 @@ test("a port without any gateway gets a new choice instead of drift", async () =
     gateway_chassis: { gw1: expect.any(Number), [AWKWARD_NAME]: expect.any(Number) },
   });
 });
+
+test.each([
+  [
+    "ic-route-filter-learn",
+    ["ovn-icctl", "attach", "az1/lr1", "ts1", "--router-port", "lr1-ts1", "--learn=all"],
+  ],
+  [
+    "ic-route-deny-adv",
+    ["ovn-nbctl", "remove", "Logical_Router_Port", "lr1-ts1", "options", "ic-route-deny-adv"],
+  ],
+])("the removal of %s is the second suggestion", async (key, argv) => {
+  const deployment = await createDeployment(
+    OWNED,
+    setRouterPort(1, "lr1-ts1", { options: { [key]: "10.9.0.0/16" } }),
+  );
+  const { result } = await deployment.run((session, options) => applyManifest(session, BOTH, options));
+  expect(result.drift).toMatchObject([{ hints: [expect.any(String), { argv }] }]);
+});
+
+test("a port that is transferred to another manifest keeps its filter when the first one is pruned", async () => {
+  const external_ids = { "ovn-ic-apply:options:ic-route-filter-learn": "old" };
+  const deployment = await createDeployment(setRouterPort(1, "lr1-ts1", { options: FILTER, external_ids }));
+  await listDrift(deployment, withPort({ options: FILTER }), { adopt: true });
+  await listDrift(deployment, { version: 1, name: "old" }, { prune: true });
+  expect(deployment.getAttachment("az1", "lr1", "ts1")).toMatchObject({ options: FILTER });
+});

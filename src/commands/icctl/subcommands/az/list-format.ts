@@ -23,7 +23,7 @@ export function formatZoneList(
     describeGateways(zone),
   ]);
   const styles = new Map([UNKNOWN, "drained", "reverted"].map((label) => [label, palette.warning]));
-  const head = ["ZONE", "CONTROLLER", "RELEASE", "DRAIN", "GATEWAYS"];
+  const head = ["ZONE", "CONTROLLER", "OVN", "DRAIN", "GATEWAYS"];
   const parts = [
     gap === null ? formatSummary(zones) : `Zone list incomplete: ${gap}.`,
     ...(rows.length === 0 ? [] : [formatTextTable(head, rows, palette, styles).trimEnd()]),

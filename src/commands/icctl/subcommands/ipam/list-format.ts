@@ -32,7 +32,7 @@ export function formatSubnetUsage(switches: readonly SwitchUsage[]): string {
     formatCountedNoun(subnets.length, "subnet"),
     ...(full > 0 ? [`${full} full`] : []),
   ];
-  const head = ["SWITCH", "SUBNET", "USED", "RESERVED", "FREE", ""];
+  const head = ["SWITCH", "SUBNET", "USED", "RESERVED ONLY", "FREE", ""];
   return `${summary.join(", ")}.\n\n${formatTextTable(head, switches.flatMap(listRows))}`;
 }
 
