@@ -74,6 +74,18 @@ test("files show a cron zone, and a snapshot shows a stopped controller too", as
   expect(await listStatuses(`${renumber} --allow cron-zone=az2`)).toEqual([2, 2, 2]);
 });
 
+test("the drain of a lost zone is planned on a snapshot in which another zone's controller responds", async () => {
+  const { sandbox, az2, run, plan } = await startDeployment();
+  await az2.close();
+  await sandbox.processes.get("az2/nb")?.stop();
+  // The snapshot is saved without the stopped database.
+  expect(await run("snapshot save DIR/state.snap")).toMatchObject({ status: 1 });
+  const line = "az drain az2 --allow unreachable-zone=az2";
+  const [live] = await plan(line);
+  expect(live).toMatchObject({ status: 2, errors: [] });
+  expect((await plan(`${line} --from DIR/state.snap`))[0]).toEqual(live);
+});
+
 test("drift fails only a dry run with --prune, and its printed repair ends it", async () => {
   const { directory, run, nbctl, settled } = await startDeployment();
   mkdirSync(join(directory, "git"));

@@ -13,7 +13,7 @@ import {
   setRouterPort,
   setSwitchPort,
 } from "#test/harness/analysis/fixture-mutations";
-import { addChassis } from "#test/unit/deployment/gateway-mutations";
+import { addChassis, addTransitRouterPort } from "#test/unit/deployment/gateway-mutations";
 import type { PlannedDeployment } from "./planned-deployment.ts";
 import { addRouter, usePlannedDeployments } from "./planned-deployment.ts";
 
@@ -115,6 +115,19 @@ test("a port that IC-NB declares is reported once, unless it is listed or belong
   expect(await listDrift(deployment, ONLY_AZ1)).toEqual(["unlisted-port null vm", ...UNLISTED]);
   deployment.configuredZones = ["az1"];
   expect(await listDrift(deployment, ONLY_AZ1)).toEqual([]);
+});
+
+test("an unlisted port of a transit router is drift, unless the router is shared", async () => {
+  const deployment = await createDeployment(addTransitRouterPort, (fixture) =>
+    fixture.set("ic.nb", "Transit_Router", "tr1", ownedBy("red")),
+  );
+  const describeRouter = (shared: boolean): Manifest => ({
+    version: 1,
+    name: "red",
+    transit_routers: { tr1: { shared } },
+  });
+  expect(await listDrift(deployment, describeRouter(false))).toEqual(["unlisted-port null tr1-a"]);
+  expect(await listDrift(deployment, describeRouter(true))).toEqual([]);
 });
 
 const FILTER = { "ic-route-filter-learn": "10.0.2.0/24" };

@@ -76,3 +76,11 @@ test("the routers of the hub's own manifest are not one tenant, and do not take 
     routers: ["az1/red"],
   });
 });
+
+test("the routers that manifests without a name have attached to a hub are not one tenant", async () => {
+  const { exportTenant } = await createDeployment(HUB, {
+    version: 1,
+    zones: { az1: attach("blue", "hub"), az2: attach("red", "hub") },
+  });
+  expect(summarize(exportTenant({ routers: ["az1/blue"] })).routers).toEqual(["az1/blue"]);
+});

@@ -77,6 +77,21 @@ test("a manifest without ports is deleted only if it lists one of its switches",
   expect(deployment.listNames(null, "Transit_Switch")).toEqual(["ts1"]);
 });
 
+test("a manifest whose ports are in IC-NB is deleted only if it lists one of them", async () => {
+  const deployment = await createBareDeployment();
+  const declare = (port: string): Manifest => ({
+    version: 1,
+    name: "vms",
+    transit_switches: { ts2: { ports: { [port]: { chassis: "gw1" } } } },
+  });
+  await apply(deployment, declare("vm1"));
+  await expect(apply(deployment, declare("vm2"), DELETE)).rejects.toMatchObject({
+    code: "failed-precondition",
+  });
+  await apply(deployment, declare("vm1"), DELETE);
+  expect(deployment.listNames(null, "Transit_Switch_Port")).toEqual([]);
+});
+
 test("a listed port without an owner stays, with a warning", async () => {
   const deployment = await createDeployment();
   const manifest = { ...RED, zones: { ...RED.zones, az1: attach("lr1", "ts1") } };

@@ -127,6 +127,12 @@ test.each<[string, string, FixtureMutation[], string[]]>([
     ["169.254.100.1/24 fd00:2::a/64", "169.254.100.2/24 fd00:2::b/64"],
   ],
   [
+    "a new IPv6 subnet for a port with a link-local address",
+    `${OLD},fd00:2::/64`,
+    [...DUAL_STACK, setNetworks(1, "169.254.100.1/24", "fd00:1::a/64", "fe80::1/64")],
+    ["169.254.100.1/24 fd00:2::a/64 fe80::1/64", "169.254.100.2/24 fd00:2::b/64"],
+  ],
+  [
     "a family without a subnet",
     OLD,
     DUAL_STACK,
@@ -136,6 +142,12 @@ test.each<[string, string, FixtureMutation[], string[]]>([
   const deployment = await createDeployment(...mutations);
   expect((await apply(deployment, describeSwitch(subnet))).errors).toEqual([]);
   expect(listNetworks(deployment)).toEqual(networks);
+});
+
+test("a manifest that lists the switch without a subnet does not follow a subnet that was set by hand", async () => {
+  const deployment = await createDeployment(setSwitch({ other_config: { subnet: NEW } }));
+  await apply(deployment, { ...describeSwitch(null), transit_switches: { ts1: null } });
+  expect(listNetworks(deployment)).toEqual(UNMOVED);
 });
 
 test("a subnet that is too small is an error", async () => {
@@ -271,6 +283,25 @@ test("a port that the same change prunes does not stay behind", async () => {
   await apply(deployment, describeSwitch(OLD), { adopt: true });
   expect((await apply(deployment, describeSwitch(NEW, [{}]), { prune: true })).errors).toEqual([]);
   expect(listNetworks(deployment)).toEqual(["100.64.0.1/24", undefined]);
+});
+
+test("a port that IC-NB declares is refused, unless the same change moves or prunes it", async () => {
+  const deployment = await createDeployment();
+  const declare = (subnet: string, address: string): Manifest => {
+    const ports = { vm: { chassis: "gw2", addresses: [`0a:00:00:00:00:09 ${address}`] } };
+    return { ...describeSwitch(subnet), transit_switches: { ts1: { other_config: { subnet }, ports } } };
+  };
+  await apply(deployment, declare(OLD, "169.254.100.9"), { adopt: true });
+  const { state } = deployment;
+  const listStranded = async (manifest: Manifest, options?: ApplyManifestOptions) => {
+    deployment.state = state;
+    return selectStranded((await apply(deployment, manifest, options)).errors);
+  };
+  expect(await listStranded(declare(NEW, "169.254.100.9"))).toEqual([
+    expect.stringMatching(/port vm .* 169\.254\.100\.9,/),
+  ]);
+  expect(await listStranded(declare(NEW, "100.64.0.9"))).toEqual([]);
+  expect(await listStranded(describeSwitch(NEW), { prune: true })).toEqual([]);
 });
 
 test("a peer's port is refused, and the last zone to follow a forced change is accepted", async () => {

@@ -91,6 +91,12 @@ test.each<[string, string, Change, object]>([
     mirrorTo("inner-vm"),
     FORBIDDEN,
   ],
+  [
+    "a mirror at a detached destination",
+    "unknown: mirror m copies packets to port green-vm",
+    mirrorTo("green-vm"),
+    { to: "az2/green", ...FORBIDDEN },
+  ],
   ["a mirror at another attached router", "satisfied", mirrorTo("blue-vm"), FORBIDDEN],
   ["a mirror in another domain", "satisfied", mirrorTo("green-vm"), FORBIDDEN],
   ["a mirror to a missing port", "satisfied", mirrorTo("missing"), FORBIDDEN],

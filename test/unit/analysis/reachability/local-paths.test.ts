@@ -77,6 +77,25 @@ test("two tenants with the same network are not connected", async () => {
   expect(describeLocalPaths(await converge(fixture))).toEqual(["10.1.1.0/24 not-connected"]);
 });
 
+test("a disabled port breaks no path from or to a network that both tenants use", async () => {
+  const fixture = buildTenants(
+    { networks: ["10.1.1.1/24", "10.5.0.1/24"] },
+    { networks: ["10.2.1.1/24", "10.5.0.1/24"], isDisabled: true },
+  );
+  const paths = analyzeLocalPaths(await converge(fixture), ALL).flatMap(
+    ({ sources, destinations, verdict }) =>
+      sources
+        .filter(({ router }) => router === "r1-1")
+        .flatMap((from) => destinations.map((to) => `${from.prefix} ${to.prefix} ${verdict}`)),
+  );
+  expect(paths.sort()).toEqual([
+    "10.1.1.0/24 10.2.1.0/24 broken",
+    "10.1.1.0/24 10.5.0.0/24 not-connected",
+    "10.5.0.0/24 10.2.1.0/24 not-connected",
+    "10.5.0.0/24 10.5.0.0/24 not-connected",
+  ]);
+});
+
 test.each<[string, Partial<HubRouter>, Partial<HubRouter>]>([
   ["one has no network", {}, { networks: [] }],
   ["they have different address families", {}, { networks: ["fd00:2::1/64"] }],

@@ -65,6 +65,14 @@ test("a drained gateway needs the ports, which show that it is still active", ()
   expect(listZones(state)[0]?.gateways).toMatchObject([{ name: "gw1", drain: "still-active" }]);
 });
 
+test("a configured zone that was decommissioned is not listed", () => {
+  const { dumps } = buildFixture();
+  const zones = dumps.zones.map((zone, i) =>
+    i === 1 ? { ...zone, ignored: "decommissioned" as const } : zone,
+  );
+  expect(listZones(new DeploymentState({ ...dumps, zones })).map(({ name }) => name)).toEqual(["az1"]);
+});
+
 test("without IC-SB, the gateways and the drain are unknown", () => {
   const icSb = { database: "icSb", remote: "unix:ic-sb.sock", reason: "connection refused" } as const;
   const state = new DeploymentState({ ...buildFixture().dumps, icSb });
