@@ -12,7 +12,7 @@ import { diffGateways } from "../attach/gateways.ts";
 import { pinNatRules } from "../attach/nat-rules.ts";
 import { getDefaultPortNames } from "../attach/port-names.ts";
 import { applyGatewayDrains, setConfiguredPriority } from "../gateway/gateway-drain.ts";
-import { recordChosenGateways } from "./chosen-gateways.ts";
+import { recordChosenGateways, releaseChosenGateways } from "./chosen-gateways.ts";
 import type { ManifestLocation } from "./location.ts";
 import { ManifestError, withLocation } from "./location.ts";
 import type { AttachmentManifest, ChassisPriorities, ZoneManifest } from "./manifest.ts";
@@ -174,7 +174,8 @@ function applyAttachment(
   });
   if (result.isNew)
     txn.setKey("Logical_Switch_Port", result.switchPort, "external_ids", CREATOR_KEY.name, owner);
-  if (priorities !== undefined || groupName !== undefined) recordChosenGateways(txn, result.routerPort, []);
+  if (priorities !== undefined)
+    releaseChosenGateways(txn, result.routerPort, Object.keys(priorities), defaultGateways);
   else if (result.usesSuggested) recordChosenGateways(txn, result.routerPort, suggested);
   if (groupName !== undefined) {
     const [group] = txn.find("HA_Chassis_Group", "name", groupName);
@@ -185,6 +186,8 @@ function applyAttachment(
       );
     pinNatRules(txn, result.router, result.routerPort);
     txn.update("Logical_Router_Port", result.routerPort, { ha_chassis_group: group._uuid });
+    const members = group.ha_chassis.flatMap((uuid) => txn.get("HA_Chassis", uuid)?.chassis_name ?? []);
+    releaseChosenGateways(txn, result.routerPort, members, defaultGateways);
   }
   return result.routerPort;
 }

@@ -10,7 +10,7 @@ import {
   getConfiguredPriority,
   listAssignedGateways,
 } from "#core/model/gateways/gateways";
-import type { Schemas, ZoneView } from "#core/model/index";
+import type { GatewayPriority, Schemas, ZoneView } from "#core/model/index";
 import { isSharedTransit } from "#core/model/transit/shared-transits";
 import { listTransitSwitchPorts } from "#core/model/transit/transit-ports";
 import {
@@ -87,7 +87,6 @@ export function findDrift(context: DriftContext): Drift[] {
   const changed = context.requests.flatMap(({ zone, attachments, defaultGateways }) => {
     const view = context.deployment.loadedZones.get(zone)?.view;
     if (view === undefined) return [];
-    const gateways = defaultGateways.map(({ chassis }) => chassis).sort(compareNatural);
     return attachments.flatMap((attachment) => {
       const port = findExistingPort(view, attachment);
       if (port === undefined) return [];
@@ -98,7 +97,7 @@ export function findDrift(context: DriftContext): Drift[] {
         ...(owned.has(port.switchPort._uuid)
           ? [...findUnlistedOptions(subject), ...findDisabledPorts(subject)]
           : []),
-        ...findLostGateways(subject, view, gateways),
+        ...findLostGateways(subject, view, defaultGateways),
       ];
     });
   });
@@ -281,8 +280,8 @@ function findDisabledPorts({ zone, attachment, routerPort, switchPort }: ListedP
     }));
 }
 
-/** @param gateways the names of the zone's interconnection gateways */
-function findLostGateways(port: ListedPort, view: ZoneView, gateways: readonly string[]): Drift[] {
+/** @param gateways the zone's interconnection gateways */
+function findLostGateways(port: ListedPort, view: ZoneView, gateways: readonly GatewayPriority[]): Drift[] {
   const { zone, attachment, routerPort, place } = port;
   const { owner: manifest, spec } = attachment;
   const current = listAssignedGateways(view, routerPort);

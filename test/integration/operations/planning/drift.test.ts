@@ -224,6 +224,14 @@ test("listing the gateways replaces the recorded choice", async () => {
   expect(await listDrift(deployment, NEW_TENANT())).toEqual([]);
 });
 
+test("an HA chassis group without the lost gateway replaces the recorded choice too", async () => {
+  const deployment = await createTenant();
+  const { zones, ...rest } = NEW_TENANT({ ha_chassis_group: "group" });
+  const az1 = { ...zones?.["az1"], ha_chassis_groups: { group: { gw1: 20 } } };
+  expect(await listDrift(deployment, { ...rest, zones: { az1 } })).toEqual([]);
+  expect(await listDrift(deployment, NEW_TENANT())).toEqual([]);
+});
+
 test("gateways that the manifest has listed are not recorded as a choice", async () => {
   const deployment = await createTenant({ gateway_chassis: { gw1: 20, [AWKWARD_NAME]: 10 } });
   expect(await listDrift(deployment, NEW_TENANT())).toEqual([]);
