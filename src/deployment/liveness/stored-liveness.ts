@@ -3,9 +3,8 @@
 import type { ComponentLiveness } from "#core/connection/component-liveness";
 import { isOffline } from "#core/connection/component-liveness";
 import { assessCronJob } from "#core/model/liveness/cron-job";
-import { isDatabaseDump } from "../state/database-dump.ts";
 import type { DeploymentState, ZoneState } from "../state/deployment-state.ts";
-import { getDatabaseLiveness, isPeer } from "../state/deployment-state.ts";
+import { getDatabaseLiveness, isPeer, iterateDumps } from "../state/deployment-state.ts";
 import type { DeploymentLiveness, ZoneLiveness } from "./liveness.ts";
 import { createUnknownZoneLiveness, describeCronController } from "./liveness.ts";
 
@@ -13,12 +12,15 @@ import { createUnknownZoneLiveness, describeCronController } from "./liveness.ts
 export function recallLiveness(deployment: DeploymentState): DeploymentLiveness {
   const isRecorded = ({ liveness }: ZoneState) =>
     deployment.dumps.liveness?.zones.includes(liveness) === true && !isOffline(liveness.controller);
+  // A dead cron job can be the last writer of its zone's file, so that file's own time would hide the failure.
+  const times = Array.from(iterateDumps(deployment.dumps), ([, { timestamp }]) => Date.parse(timestamp));
+  const now = times.reduce((a, b) => Math.max(a, b), 0);
   return {
     incremented: false,
     icNb: getDatabaseLiveness(deployment, "icNb"),
     icSb: getDatabaseLiveness(deployment, "icSb"),
     zones: [...deployment.zones.values()].map((zone) =>
-      isRecorded(zone) ? { ...zone.liveness, zone: zone.name } : inferLiveness(zone),
+      isRecorded(zone) ? { ...zone.liveness, zone: zone.name } : inferLiveness(zone, now),
     ),
   };
 }
@@ -41,11 +43,11 @@ const NOT_RECORDED: ComponentLiveness = {
   isOffline: true,
 };
 
-function inferLiveness(zone: ZoneState): ZoneLiveness {
+function inferLiveness(zone: ZoneState, now: number): ZoneLiveness {
   const untested = { ...zone.liveness, zone: zone.name, controller: NOT_RECORDED, northd: NOT_RECORDED };
-  if (isPeer(zone) || !isDatabaseDump(zone.dumps.nb)) return untested;
+  if (isPeer(zone)) return untested;
   const [global] = zone.rows.nb.table("NB_Global");
-  const cronJob = assessCronJob(global, Date.parse(zone.dumps.nb.timestamp));
+  const cronJob = assessCronJob(global, now);
   if (cronJob === null) return untested;
   return { ...untested, activeController: "cron", controller: describeCronController(cronJob), cronJob };
 }

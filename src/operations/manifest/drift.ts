@@ -11,6 +11,7 @@ import {
   listAssignedGateways,
 } from "#core/model/gateways/gateways";
 import type { GatewayPriority, Schemas, ZoneView } from "#core/model/index";
+import { findAttachedSwitch } from "#core/model/routing/next-hops";
 import { isSharedTransit } from "#core/model/transit/shared-transits";
 import { listTransitSwitchPorts } from "#core/model/transit/transit-ports";
 import {
@@ -149,8 +150,8 @@ function findUnlistedPorts(context: DriftContext, transit: Claim, listed: Readon
 
 /** Lists the foreign ports that IC-NB declares. */
 function listDeclaredPorts(
-  { ic }: DeploymentState,
-  { row }: Claim,
+  { ic, loadedZones }: DeploymentState,
+  { row, name: transit }: Claim,
   isForeign: (table: string, port: { readonly _uuid: string }) => boolean,
   isSelected: (zone: string) => boolean,
 ): ForeignPort[] {
@@ -161,10 +162,26 @@ function listDeclaredPorts(
       const gateway = ic.icSbIndexes.gatewayByName.get(port.chassis);
       const zone = ic.icSb.Availability_Zone.follow(gateway?.availability_zone)?.name;
       if (zone !== undefined && !isSelected(zone)) return [];
-      const removal = { text: "to remove it", argv: ["ovn-ic-nbctl", deleteCommand, port.name] };
-      return { zone: null, name: port.name, removal };
+      // Deleting only the port of a transit router would leave its peer in the zone.
+      const link = findLinkedDatapath(loadedZones.get(zone)?.view, port.name);
+      const argv = link
+        ? suggestArgv("detach", `${zone}/${link.datapath}`, transit, "--router-port", link.routerPort)
+        : ["ovn-ic-nbctl", deleteCommand, port.name];
+      return { zone: null, name: port.name, removal: { text: "to remove it", argv } };
     }),
   );
+}
+
+/** Returns the switch or router that a transit router's port connects, and the router port by which `detach` selects it. */
+function findLinkedDatapath(view: ZoneView | undefined, port: string) {
+  if (view === undefined) return undefined;
+  const { nb, nbIndexes } = view;
+  const own = nbIndexes.routerPortByName.get(port);
+  const ls = own && findAttachedSwitch(view, own);
+  if (ls !== undefined) return { datapath: ls.name, routerPort: port };
+  const peer = nb.Logical_Router_Port.index("peer").get(port);
+  const router = nbIndexes.routerByPort.get(peer?._uuid);
+  return peer && router && { datapath: router.name, routerPort: peer.name };
 }
 
 /** Lists a zone's ports on a transit switch, except for those that its controller has created or withdrawn. */

@@ -8,7 +8,7 @@ import { hideProgress, showProgress } from "#commands/shared/progress";
 import { TerminationSignals } from "#commands/shared/termination-signals";
 import { toPrintable } from "#core/util/printable";
 import type { ChangeReporter, EditPlan, LockEvent } from "#operations/pipeline/index";
-import { describeStoredState } from "../format/stored-state.ts";
+import { formatStoredPlanNote } from "../format/stored-state.ts";
 import { promptConfirmation } from "./confirm.ts";
 import { formatPlan, formatProblems } from "./format.ts";
 import { LockNotices } from "./lock-notices.ts";
@@ -76,9 +76,7 @@ export class TerminalReporter implements ChangeReporter {
     ]);
     // The note is part of the plan, so that a reviewer who gets only standard output sees it.
     if (plan.storedState !== null)
-      (json || omit === "all" ? printError : print)(
-        `Planned against ${describeStoredState(plan.storedState)}. Liveness was not tested.\n`,
-      );
+      (json || omit === "all" ? printError : print)(formatStoredPlanNote(plan.storedState));
     if (!json && omit !== "all" && plan.steps.length > 0) print(formatPlan(plan, stdout, this.#options));
     if (!json && omit === undefined && plan.steps.length === 0)
       print(this.#hasWritten ? "No further changes.\n" : "No changes.\n");

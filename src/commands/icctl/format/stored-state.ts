@@ -5,3 +5,9 @@ import type { StoredState } from "#operations/pipeline/index";
 export function describeStoredState({ kind, time }: StoredState): string {
   return `${kind === "snapshot" ? "a snapshot taken" : "database files last written"} at ${toPrintable(time)}`;
 }
+
+/** Formats the line that precedes a plan on files. */
+export function formatStoredPlanNote(state: StoredState): string {
+  const source = state.kind === "snapshot" ? ", but taken from the snapshot" : "";
+  return `Planned against ${describeStoredState(state)}. Liveness was not tested${source}.\n`;
+}

@@ -11,7 +11,7 @@ import { getResponseTimeout, RECONNECT_BACKOFF } from "#core/connection/timeouts
 import { requireMatchingLabel } from "#core/connection/zone-name";
 import { suggestGateways } from "#core/model/gateways/gateways";
 import type { DatabaseName, RowSource, Schemas } from "#core/model/index";
-import { IC_DATABASES, SCHEMAS } from "#core/model/index";
+import { DATABASE_LABELS, IC_DATABASES, SCHEMAS } from "#core/model/index";
 import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import { copyDatabase } from "#core/sync/simulation/index";
 import { is, requireArguments } from "#core/util/arguments";
@@ -339,6 +339,13 @@ export class ChangeSession {
     const deployment = this.deployment();
     const index = deployment.getConfigIndex(zone);
     if (this.#endpoints.zones[index]?.[database] != null) return this.#open(database, index);
+    if (index >= 0) {
+      const lack = this.#stored === undefined ? "is not configured" : "is not in the files";
+      throw new ProblemError(`the ${DATABASE_LABELS[database]} of zone ${zone} ${lack}`, {
+        code: "unknown-zone",
+        hints: ["a change needs both the NB and the SB of its zone"],
+      });
+    }
     // The zone may have been renamed, and the configuration may still use the old name as the zone's label.
     for (const name of deployment.zones.keys())
       if (this.getZoneEndpoints(name)?.name === zone) this.#requireMatchingLabel(name);

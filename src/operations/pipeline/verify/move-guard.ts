@@ -10,7 +10,7 @@
  */
 
 import { OvsdbError } from "ovsdb-client-ts";
-import { isPresumedWorking } from "#core/connection/component-liveness";
+import { isOffline, isPresumedWorking } from "#core/connection/component-liveness";
 import { joinKey } from "#core/model/index";
 import type { Hint, Problem } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
@@ -244,7 +244,8 @@ export class MoveGuard {
     return new Map(
       zones.flatMap((zone) => {
         const controller = probed.zones.find((liveness) => liveness.zone === zone)?.controller;
-        if (isPresumedWorking(controller)) return [];
+        // Database files record no process, so the plan assumes that all of them work.
+        if (isPresumedWorking(controller) || (controller && isOffline(controller))) return [];
         return [[zone, controller?.text ?? "was not tested: IC-SB cannot be read"] as const];
       }),
     );

@@ -40,7 +40,7 @@ test("a dry run on files equals the live one, needs no server, and saves a plan 
   expect(expected.map(({ status }) => status)).toEqual([2, 2, 2, 1]);
   expect(await run(`${FILTER} --dry-run --from DIR/state.snap --out DIR/plan.json`)).toMatchObject({
     status: 2,
-    stdout: expect.stringMatching(/^Planned against a snapshot taken at \S+Z\. Liveness was not tested\./),
+    stdout: expect.stringMatching(/^Planned against a snapshot taken at \S+Z\. Liveness was not tested/),
   });
   expect(await run(`${FILTER} --yes --from DIR/state.snap`)).toMatchObject({ status: 1, stdout: "" });
   expect(await run(`${FILTER} --plan DIR/plan.json`)).toMatchObject({ status: 0 });

@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import { attachRouter } from "#operations/attach/attach-router";
+import { detachRouter } from "#operations/attach/detach-router";
 import type { ApplyManifestOptions } from "#operations/manifest/apply-manifest";
 import type { Manifest } from "#operations/manifest/index";
 import { applyManifest } from "#operations/manifest/index";
@@ -128,6 +129,25 @@ test("an unlisted port of a transit router is drift, unless the router is shared
   });
   expect(await listDrift(deployment, describeRouter(false))).toEqual(["unlisted-port null tr1-a"]);
   expect(await listDrift(deployment, describeRouter(true))).toEqual([]);
+});
+
+test.each(["red", "web"])("the suggested command detaches %s from a transit router", async (router) => {
+  const deployment = await createDeployment(addRouter("az1", "red"), (fixture) =>
+    fixture
+      .add("ic.nb", "Transit_Router", { name: "tr1", ...ownedBy("red") })
+      .add("az1.nb", "Logical_Switch", { name: "web" }),
+  );
+  const link = { zone: "az1", router, transit: "tr1" };
+  const addresses = router === "web" ? ["10.9.0.1/24"] : undefined;
+  await deployment.run((session, options) => attachRouter(session, { ...link, addresses }, options));
+  const manifest: Manifest = { version: 1, name: "red", transit_routers: { tr1: null } };
+  const { result } = await deployment.run((session, options) => applyManifest(session, manifest, options));
+  const { argv } = (result.drift[0]?.hints?.[0] ?? {}) as { argv: string[] };
+  expect(argv.slice(0, -1)).toEqual(["ovn-icctl", "detach", `az1/${router}`, "tr1", "--router-port"]);
+  await deployment.run((session, options) =>
+    detachRouter(session, { ...link, routerPort: argv.at(-1) }, options),
+  );
+  expect(await listDrift(deployment, manifest)).toEqual([]);
 });
 
 const FILTER = { "ic-route-filter-learn": "10.0.2.0/24" };
