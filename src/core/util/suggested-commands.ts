@@ -9,7 +9,7 @@ let configPath: string | null = null;
 let sources: readonly string[] = [];
 let tokenPath: string | undefined;
 
-/** The subcommands that have `--from`. */
+/** The subcommands that have `--from`, except for those that write, which are meant for the live databases. */
 const READS_FILES =
   /^((az|gateway|ipam) list|doctor(?! unmute)|export|reachability|route|status|topology|trace)( |$)/;
 /** The options with which those subcommands need the servers, or read no database. */

@@ -6,9 +6,11 @@ import { setSuggestedSources, suggestArgv, suggestCommand } from "#core/util/sug
 beforeEach(() => setSuggestedSources(["a.snap", "b c.snap"]));
 afterEach(() => setSuggestedSources([]));
 
-test("a suggestion has --from exactly if its subcommand has that option", async () => {
+test("a suggestion has --from exactly if its subcommand has that option and only reads", async () => {
   const check = (command: Command, words: readonly string[]) => {
-    const hasOption = command.options.some(({ long }) => long === "--from");
+    const has = (option: string) => command.options.some(({ long }) => long === option);
+    // A suggested change is meant for the live databases. `doctor` writes only with --fix.
+    const hasOption = has("--from") && (!has("--dry-run") || has("--fix"));
     if (hasOption || command.commands.length === 0)
       expect.soft(suggestArgv(...words).includes("--from=a.snap"), words.join(" ")).toBe(hasOption);
     for (const child of command.commands) check(child, [...words, child.name()]);

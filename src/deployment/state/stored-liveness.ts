@@ -3,10 +3,10 @@
 import type { ComponentLiveness } from "#core/connection/component-liveness";
 import { isOffline } from "#core/connection/component-liveness";
 import { assessCronJob } from "#core/model/liveness/cron-job";
-import type { DeploymentState, ZoneState } from "../state/deployment-state.ts";
-import { getDatabaseLiveness, isPeer, iterateDumps } from "../state/deployment-state.ts";
-import type { DeploymentLiveness, ZoneLiveness } from "./liveness.ts";
-import { createUnknownZoneLiveness, describeCronController } from "./liveness.ts";
+import type { DeploymentLiveness, ZoneLiveness } from "../liveness/liveness.ts";
+import { createUnknownZoneLiveness, describeCronController } from "../liveness/liveness.ts";
+import type { DeploymentState, ZoneState } from "./deployment-state.ts";
+import { getDatabaseLiveness, isPeer, iterateDumps } from "./deployment-state.ts";
 
 /** Returns what a probe has found when the state was saved. Without such a record, only a cron job is known. */
 export function recallLiveness(deployment: DeploymentState): DeploymentLiveness {
