@@ -84,7 +84,6 @@ async function openStoredSession(
       hints: ["to change the live databases, omit --from"],
     });
   showProgress("Reading the files");
-  const { readDumpFiles } = await import("../files/dump-files.ts");
-  const loader = new IncrementalLoader();
-  return ChangeSession.openStored({ dumps: await readDumpFiles(paths, false, loader), loader }, settings);
+  const { readFilesOnce } = await import("../files/dump-files.ts");
+  return ChangeSession.openStored(await readFilesOnce(paths, false, new IncrementalLoader()), settings);
 }

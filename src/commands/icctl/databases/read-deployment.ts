@@ -15,7 +15,7 @@ import type { DeploymentDumps, DeploymentState } from "#deployment/state/deploym
 import { lacksTransits } from "#deployment/state/deployment-state";
 import { IncrementalLoader } from "#deployment/state/incremental-loader";
 import { setUpV8 } from "#platform/v8-tuning";
-import { readDumpFiles } from "../files/dump-files.ts";
+import { readFilesOnce } from "../files/dump-files.ts";
 import { getMuteFilePath, readMutes } from "../files/mute-file.ts";
 import { getCtlTargets } from "./ctl-target.ts";
 import type { ScopeOptions } from "./scope-options.ts";
@@ -72,7 +72,7 @@ export async function openSource(
   setUpV8();
   showProgress("Reading the databases");
   const { from, liveness, diagnosesSplit, verbose = false } = options;
-  if (from !== undefined) return { dumps: await readDumpFiles(from, verbose, loader), loader };
+  if (from !== undefined) return readFilesOnce(from, verbose, loader);
   const endpoints = await selectDeployment(options, "read", getReadLimits(options));
   return { endpoints, ...getReadLimits(options), liveness, diagnosesSplit };
 }

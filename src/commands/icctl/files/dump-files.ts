@@ -1,8 +1,10 @@
 import { CommandError, writeEscaped } from "#commands/shared/index";
 import { addClosingNote, markIncomplete } from "#commands/shared/output";
 import { DATABASE_LABELS } from "#core/model/index";
+import { getOrCreate } from "#core/util/maps";
 import { toPrintable } from "#core/util/printable";
 import { isMonitorUrl } from "#core/util/suggested-commands";
+import type { StoredSource } from "#deployment/reader/index";
 import { isDatabasePath, readDatabaseFiles } from "#deployment/reader/index";
 import { combineDumps, haveSameIcRows, isSameDeployment } from "#deployment/state/combine-dumps";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
@@ -41,7 +43,7 @@ export function createSnapshotFileError(file: string, { message }: Error): Comma
  * @param verbose whether to print the time of each OVSDB file
  * @throws CommandError, or an error of `readDatabaseFiles`
  */
-export async function readDumpFiles(
+async function readDumpFiles(
   paths: readonly string[],
   verbose: boolean,
   loader?: IncrementalLoader,
@@ -66,6 +68,25 @@ export async function readDumpFiles(
   const dumps = await readOvsdbFiles(paths);
   addClosingNote([summarizeFileTimes(dumps), ...(verbose ? listFileTimes(dumps) : [])].join("\n  "));
   return dumps;
+}
+
+const sources = new WeakMap<readonly string[], Promise<StoredSource>>();
+
+/**
+ * Like `readDumpFiles`, but returns the first result for the same array of paths. A command can need its rows
+ * several times, and a pipe can be read only once.
+ *
+ * @param loader used only by the first call. The result names it, because its rows are missing from the dumps.
+ */
+export function readFilesOnce(
+  paths: readonly string[],
+  verbose: boolean,
+  loader?: IncrementalLoader,
+): Promise<StoredSource> {
+  return getOrCreate(sources, paths, async () => ({
+    dumps: await readDumpFiles(paths, verbose, loader),
+    loader,
+  }));
 }
 
 /** Like `readDatabaseFiles`, but reports the warnings and substitutions with the result of the command. */
