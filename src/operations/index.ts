@@ -117,8 +117,17 @@ export type {
   ZonePairPaths,
 } from "../analysis/paths/summary.ts";
 export { summarizeReachability } from "../analysis/paths/summary.ts";
-export type { AssertionCounts, AssertionState } from "../analysis/reachability/index.ts";
-export { analyzeReachability, compareReachability } from "../analysis/reachability/index.ts";
+export type {
+  AssertionCounts,
+  AssertionState,
+  OtherFamilyTrace,
+  TrafficResult,
+} from "../analysis/reachability/index.ts";
+export {
+  analyzeReachability,
+  compareReachability,
+  traceFamilies as traceTraffic,
+} from "../analysis/reachability/index.ts";
 export type { Redistribution } from "../analysis/routing/redistribution.ts";
 export type {
   PacketPath,
@@ -132,7 +141,6 @@ export type {
   TraceVerdict,
   TunnelEnd,
 } from "../analysis/trace/index.ts";
-export { traceTraffic } from "../analysis/trace/index.ts";
 export type { RouterSelector } from "../deployment/names/router-selector.ts";
 export { attachRouter } from "./attach/attach-router.ts";
 export { detachRouter } from "./attach/detach-router.ts";

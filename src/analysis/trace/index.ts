@@ -35,7 +35,7 @@ export type { ZoneSegment } from "./state/zone-segments.ts";
 export type { PacketPath, TraceDirection, TraceResult, TraceVerdict } from "./trace.ts";
 export { tracePacket, traceRequest } from "./trace.ts";
 export type { TraceQuery } from "./trace-traffic.ts";
-export { traceTraffic } from "./trace-traffic.ts";
+export { TRACE_QUERY, traceTraffic } from "./trace-traffic.ts";
 
 // The gateways' records, without the entries whose probes the configuration drops.
 

@@ -1,5 +1,5 @@
-import { parseAddress } from "#core/net/prefix";
-import { is, requireArguments } from "#core/util/arguments";
+import { isLinkLocalNexthop, parseAddress } from "#core/net/prefix";
+import { is } from "#core/util/arguments";
 import { splitCommandError } from "#core/util/command-errors";
 import { groupByKeys } from "#core/util/group-by";
 import { requireKnownNames } from "#core/util/known-names";
@@ -8,12 +8,7 @@ import { ProblemError } from "#core/util/problem";
 import { listRowDomains } from "#deployment/domains/row-domains";
 import { includesTenant, listRowTenantDomains, listRowTenantPorts } from "#deployment/domains/tenant-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import {
-  DEPLOYMENT,
-  listPeerZones,
-  listUnavailableDatabases,
-  withMemoization,
-} from "#deployment/state/deployment-state";
+import { listPeerZones, listUnavailableDatabases, withMemoization } from "#deployment/state/deployment-state";
 import type { TraceService } from "../routing/packet.ts";
 import type { TraceEndpoint } from "./endpoints/endpoints.ts";
 import { findTraceEndpoints } from "./endpoints/endpoints.ts";
@@ -29,35 +24,44 @@ export interface TraceQuery {
   readonly target: string;
   /** The TCP or UDP port. Default: an ICMP echo request. */
   readonly service?: TraceService | null;
+  /** The address family. Default: each one that both ends have. */
+  readonly family?: 4 | 6 | undefined;
 }
 
 const SERVICE = is.object<TraceService>({
   protocol: is.required(is.oneOf("tcp", "udp")),
   port: is.required(is.number),
 });
-const TRACE_QUERY = is.object<TraceQuery>({
+export const TRACE_QUERY = is.object<TraceQuery>({
   source: is.name,
   target: is.name,
   service: is.nullable(SERVICE),
+  family: is.matching("4 or 6", (value) => value === 4 || value === 6),
 });
 
 /**
- * Simulates a request and its reply across zones, like `ovn-icctl trace`. No packets are sent.
+ * Simulates a request and its reply in one address family, by default the first that both ends have.
  *
  * @throws ProblemError if an endpoint is unknown or ambiguous, or if the endpoints have no common address family
- * @example const { verdict } = traceTraffic(deployment, { source: "az1/vm1", target: "10.0.2.5" });
  */
 export function traceTraffic(state: DeploymentState, query: TraceQuery): TraceResult {
-  requireArguments(arguments, { deployment: DEPLOYMENT, query: is.required(TRACE_QUERY) });
-  const { source, target, service = null } = query;
+  const { source, target, service = null, family } = query;
   const deployment = state.withOptionalIc();
   const sources = findTraceEndpoints(deployment, source);
   const targets = findTraceEndpoints(deployment, target);
   // Several tenants can have the source address, in which case a unique target determines the domain.
   const near =
     sources.length > 1 && targets.length === 1 ? selectInDomainOf(deployment, sources, targets[0]) : [];
-  const from = requireTraceEndpoint(deployment, source, near.length > 0 ? near : sources);
-  const to = requireTraceEndpoint(deployment, target, resolveTarget(deployment, target, targets, from));
+  const from = selectFamily(
+    source,
+    requireTraceEndpoint(deployment, source, near.length > 0 ? near : sources),
+    family,
+  );
+  const to = selectFamily(
+    target,
+    requireTraceEndpoint(deployment, target, resolveTarget(deployment, target, targets, from)),
+    family,
+  );
   const found = withMemoization(deployment, () =>
     tracePacket(deployment, locateInPeer(deployment, from, to), locateInPeer(deployment, to, from), service),
   );
@@ -67,6 +71,20 @@ export function traceTraffic(state: DeploymentState, query: TraceQuery): TraceRe
       { code: "invalid-argument" },
     );
   return found;
+}
+
+/**
+ * Restricts an endpoint to one family. Its link-local addresses come last, because no router forwards them.
+ *
+ * @throws ProblemError if the endpoint has no address of that family
+ */
+function selectFamily(text: string, endpoint: TraceEndpoint, family: 4 | 6 | undefined): TraceEndpoint {
+  if (family === undefined) return endpoint;
+  const addresses = endpoint.addresses
+    .filter((address) => address.family === family)
+    .sort((a, b) => Number(isLinkLocalNexthop(a)) - Number(isLinkLocalNexthop(b)));
+  if (addresses.length > 0) return { ...endpoint, addresses };
+  throw new ProblemError(`${toPrintable(text)} has no IPv${family} address`, { code: "failed-precondition" });
 }
 
 /** Restricts the matches of a target address to the source's routing domain. A name can select any domain. */

@@ -1,7 +1,8 @@
-import { Command, InvalidArgumentError } from "commander";
+import { Command, InvalidArgumentError, Option } from "commander";
+import { traceFamilies } from "#analysis/reachability/index";
 import type { TraceService } from "#analysis/routing/packet";
 import type { TraceResult } from "#analysis/trace/index";
-import { findTraceEndpoints, listObservedTunnels, traceTraffic } from "#analysis/trace/index";
+import { findTraceEndpoints, listObservedTunnels } from "#analysis/trace/index";
 import type { DeploymentOptions } from "#commands/icctl/databases/read-deployment";
 import {
   addDeploymentOptions,
@@ -37,6 +38,8 @@ import { compareWithOvnTrace } from "./ovn-trace.ts";
 interface TraceCommandOptions extends DeploymentOptions {
   readonly tcp?: number;
   readonly udp?: number;
+  readonly ipv4?: boolean;
+  readonly ipv6?: boolean;
   readonly ovnTrace?: boolean;
   readonly verbose?: boolean;
   readonly json?: boolean;
@@ -49,6 +52,8 @@ export function traceCommand(): Command {
     .argument("<TARGET>", "Destination, in the same form as SOURCE")
     .option("--tcp <PORT>", "Trace TCP to this port instead of ICMP echo", parsePort)
     .option("--udp <PORT>", "Trace UDP to this port instead of ICMP echo", parsePort)
+    .option("-4, --ipv4", "Trace only IPv4 (default: each family that both ends have)")
+    .addOption(new Option("-6, --ipv6", "Trace only IPv6").conflicts("ipv4"))
     .option("--ovn-trace", "Cross-check with ovn-trace(8) in each zone (reads all logical flows)")
     .option("-v, --verbose", "Show all paths, and the hops after a drop")
     .option("--json", "Print JSON")
@@ -72,7 +77,8 @@ async function runTrace(source: string, target: string, options: TraceCommandOpt
   const need = getSelectedNeed(options) ?? needEndpoints(source, target);
   const read = await readWithTargets(options, need);
   const deployment = read.deployment.withOptionalIc();
-  const found = traceTraffic(deployment, { source, target, service });
+  const family = options.ipv4 ? 4 : options.ipv6 ? 6 : undefined;
+  const found = traceFamilies(deployment, { source, target, service, family });
   const compared = options.ovnTrace === true ? await runOvnTraceComparison(deployment, found, options) : null;
   if (options.json === true) printJson("trace", { ...found, ovnTrace: compared });
   else {
@@ -86,9 +92,11 @@ async function runTrace(source: string, target: string, options: TraceCommandOpt
   }
   const isUnknown = found.verdict === "unknown" || compared?.some(({ agrees }) => !agrees);
   const leavesZones = found.verdict === "external" || found.verdict === "peer";
+  const other = found.otherFamily?.isNotConnected ? null : found.otherFamily;
+  const hasFailedComponent = [found, other].some((trace) => trace?.failedComponents.length);
   const hasFindings =
     (found.verdict !== "reachable" && !leavesZones && meetsFailThreshold("error", options.failOn)) ||
-    (found.failedComponents.length > 0 && meetsFailThreshold("warning", options.failOn));
+    (hasFailedComponent && meetsFailThreshold("warning", options.failOn));
   const status = isUnknown ? EXIT_STATUS.unknown : hasFindings ? EXIT_STATUS.findings : EXIT_STATUS.ok;
   const incompleteStatus = reportUnreadableDatabases("trace", deployment.dumps, status);
   // If the packet leaves the zones that were read, an unread database may have the real target.

@@ -1,9 +1,11 @@
+import type { OtherFamilyTrace, TrafficResult } from "#analysis/reachability/index";
 import type {
   PacketPath,
   TraceDirection,
   TraceObstacle,
   TraceResult,
   TraceStep,
+  TraceVerdict,
 } from "#analysis/trace/index";
 import { addCtlTarget } from "#commands/icctl/databases/ctl-target";
 import { formatFailedComponents, formatNextSteps } from "#commands/icctl/format/failed-components";
@@ -31,7 +33,7 @@ interface EndpointNames {
 
 /** Formats the verdict, the hops of the request and the reply, and the next steps. */
 export function formatTrace(
-  found: TraceResult,
+  found: TraceResult & Partial<Pick<TrafficResult, "otherFamily">>,
   names: EndpointNames,
   verbose: boolean,
   palette: TerminalPalette,
@@ -63,12 +65,28 @@ export function formatTrace(
       steps.some(({ kind }) => kind === "transit" || kind === "tunnel"),
     );
   return [
-    `${palette.wrap(style(formatHeadline(found, names)))}\n${formatFailedComponents(found.failedComponents, palette)}`,
+    `${palette.wrap(style(formatHeadline(found, names) + describeOtherFamily(found.verdict, found.otherFamily)))}\n${formatFailedComponents(found.failedComponents, palette)}`,
     ...(found.foreignMatches === 0 ? [] : [`${palette.wrap(describeForeignMatches(found))}\n`]),
     formatTextTable(["ZONE", "HOP", "DETAILS"], rows, palette, styles),
     ...(dependsOnUnderlay ? [`${palette.wrap(UNDERLAY_NOTE)}\n`] : []),
     ...formatNextSteps(next, found.failedComponents, palette),
   ].join("\n");
+}
+
+/** Returns the sentence that follows the verdict of the printed family. */
+function describeOtherFamily(printed: TraceVerdict, other: OtherFamilyTrace | null = null): string {
+  if (other === null) return "";
+  const { family, verdict, isNotConnected } = other;
+  const too = verdict === printed ? " too" : "";
+  const state = {
+    reachable: `works${too}`,
+    peer: `works in the configured zones${too}`,
+    unreachable: `fails${too} (use -${family})`,
+    ambiguous: `fails on some paths${too} (use -${family})`,
+    unknown: `has an unknown result${too} (use -${family})`,
+    external: `leaves OVN${too} (use -${family})`,
+  }[verdict];
+  return ` IPv${family} ${isNotConnected ? `is not connected (use -${family})` : state}.`;
 }
 
 function describeForeignMatches({ forward, foreignMatches }: TraceResult): string {
