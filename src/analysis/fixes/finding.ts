@@ -33,6 +33,8 @@ export interface BrokenPaths {
   readonly count: number;
   /** Whether some of the paths are between two routers that have no working path in that direction. */
   readonly isTotalLoss: boolean;
+  /** Set if the paths lack only routes, which the next run of `sync` from cron adds. */
+  readonly isWaiting?: true;
   /** The zones at the ends of the paths, sorted. */
   readonly zones: readonly string[];
   /** The transit switches and routers of the paths, sorted. See `PathGroup.transits`. */

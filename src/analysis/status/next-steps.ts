@@ -1,10 +1,11 @@
 /** Selects the next steps that `status` and the web UI show. */
 
 import { getConnectionErrorCode, isSocketAccessDenied } from "#core/util/connection-failures";
-import { putDistinctFirst } from "#core/util/group-by";
+import { groupByKeys, putDistinctFirst } from "#core/util/group-by";
 import { shellQuote } from "#core/util/printable";
 import type { Fix } from "#core/util/problem";
 import { suggestCommand } from "#core/util/suggested-commands";
+import { formatNameList } from "#core/util/summarize-names";
 import { ABSENT_REASON, isAbsentDatabase } from "#deployment/state/database-dump";
 import { nameZone } from "#deployment/state/deployment-state";
 import type { PeerContact } from "../doctor/index.ts";
@@ -107,11 +108,20 @@ function listFaults(status: DeploymentStatus): NamedHealth[] {
       listTenantFaults(status).map((fault) => [fault.text, { ...fault, zone: fault.name }]),
     ).values(),
   ];
-  return HEALTH_STATES.flatMap((state) => all.filter((fault) => fault.state === state));
+  const sorted = HEALTH_STATES.flatMap((state) => all.filter((fault) => fault.state === state));
+  // A fault with several suspects counts against each of them, but needs one step.
+  const getKey = (fault: NamedHealth) => [
+    fault.fix?.length ? JSON.stringify([fault.code, fault.fix, fault.contact]) : fault,
+  ];
+  return [...groupByKeys(sorted, getKey).values()].flatMap((same) => {
+    const names = same.map(({ zone }) => nameZone(zone));
+    const zone = names.length === 2 ? names.join(" and ") : formatNameList(names);
+    return same.slice(0, 1).map((fault) => ({ ...fault, zone }));
+  });
 }
 
 function toStep({ zone, code, fix = [], contact }: NamedHealth): NextStep {
-  const text = `for ${nameZone(zone)}${code === undefined ? "" : ` (${code})`}`;
+  const text = `for ${zone}${code === undefined ? "" : ` (${code})`}`;
   return { text, fix, ...(contact && { contact }) };
 }
 

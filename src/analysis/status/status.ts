@@ -30,7 +30,7 @@ import {
   isLoaded,
   listUnavailableDatabases,
 } from "#deployment/state/deployment-state";
-import { listSummarizedPaths } from "../doctor/assessment/broken-paths.ts";
+import { listSummarizedPaths, mergeBrokenPaths } from "../doctor/assessment/broken-paths.ts";
 import { createFixCompleter } from "../doctor/assessment/loss-fixes.ts";
 import { describeIcOutage } from "../doctor/facts/zones/zone-liveness.ts";
 import type {
@@ -159,6 +159,8 @@ export interface DeploymentStatus {
    * finding reports as closed or removed counts as broken.
    */
   readonly paths: PathCounts | null;
+  /** How many of the broken paths only wait for the next run of `sync` from cron. Absent if none does. */
+  readonly waitingPaths?: number;
   /** The paths that deliver less than in the baseline. Absent without a baseline; null if no path could be evaluated. */
   readonly losses?: LossCounts | null;
   /** Absent if there are no assertions. */
@@ -341,6 +343,7 @@ export function deriveStatus(
     });
   });
   const impact = describeIcOutage(deployment);
+  const waitingPaths = countWaitingPaths(findings, paths, losses);
   return {
     zones,
     ic: {
@@ -358,6 +361,7 @@ export function deriveStatus(
     transits: tenants.filter(({ kind }) => kind !== "router"),
     detachedRouters: tenants.filter(({ kind, cause }) => kind === "router" && cause === "tenant"),
     paths: paths && countLossesAsBroken(deployment, paths, findings, tenants),
+    ...(waitingPaths > 0 && { waitingPaths }),
     ...(losses !== undefined && { losses }),
     ...(assertions && { assertions }),
     unavailable,
@@ -388,6 +392,17 @@ function countLossesAsBroken(
     counts.broken += count;
   }
   return counts;
+}
+
+/** Counts the broken paths that only wait for cron. A path that is known to have worked earlier stays broken. */
+function countWaitingPaths(
+  findings: readonly DoctorFinding[],
+  paths: PathCounts | null,
+  losses: LossCounts | null | undefined,
+): number {
+  const waiting = mergeBrokenPaths(findings.flatMap(({ paths }) => (paths?.isWaiting ? paths : [])));
+  const lost = (losses?.closed ?? 0) + (losses?.removed ?? 0);
+  return Math.min(waiting?.count ?? 0, (paths?.broken ?? 0) - lost);
 }
 
 /** @internal The tenant, the zone or the IC databases against which a finding counts. */
@@ -456,6 +471,7 @@ function deriveZoneStatus(
   const normal = mode === "peer" ? "peer" : "healthy";
   const isProbed = deployment.dumps.liveness?.incremented === true;
   const isSilent = mode === "peer" && isProbed && zone.liveness.controller.state === "unknown";
+  const doubts: Health[] = [];
   const steps = STATUS_STAGES.map((stage): StageResult => {
     const isInStage = (code: string | undefined) => code !== undefined && getCheck(code).stage === stage;
     const results: Health[] = [
@@ -467,6 +483,7 @@ function deriveZoneStatus(
       ...(isSilent && stage === "controller" ? assessSilentPeer(zone) : []),
     ];
     if (zone.row === undefined && stage !== "databases") results.push(unknown("the zone is not registered"));
+    for (const result of results) if (result.code === undefined) doubts.push(result);
     return {
       stage,
       ...(findWorst(results) ?? { state: normal, text: describeStage(deployment, zone, stage) }),
@@ -479,12 +496,10 @@ function deriveZoneStatus(
       : MODE_TEXTS[mode];
   const summary = steps.filter(({ stage }) => stage !== "databases" && stage !== "controller");
   // The findings come first, because `doctor` lists a cause before its effects.
-  const health = findWorst([
-    ...assessCauses(deployment, findings),
-    ...steps.flatMap(({ stage: _stage, ...step }) =>
-      step.state === normal || step.code !== undefined ? [] : [step],
-    ),
-  ]) ?? { state: normal, text: modeText ?? summary.map(({ text }) => text).join(", ") };
+  const health = findWorst([...assessCauses(deployment, findings), ...doubts]) ?? {
+    state: normal,
+    text: modeText ?? summary.map(({ text }) => text).join(", "),
+  };
   const drainedGateways = isLoaded(zone) ? listGatewayDrains(deployment, zone) : null;
   const { activeController, controller, cronJob, northd, gateways } = zone.liveness;
   const liveness = { activeController, controller, ...(cronJob && { cronJob }), northd, gateways };
@@ -633,7 +648,9 @@ function markIfAffected(status: ZoneStatus, faults: readonly AttributedFinding[]
     faults.flatMap(({ zone, suspectZones }) => suspectZones ?? zone ?? "the IC databases"),
   );
   const names = [...owners].sort(compareNatural).join(", ");
-  return { ...status, isAffected: true, text: `paths are broken by a fault in ${names}` };
+  const isWaiting = faults.every(({ finding }) => finding.paths?.isWaiting);
+  const text = `paths are ${isWaiting ? "waiting for the next sync" : "broken by a fault"} in ${names}`;
+  return { ...status, isAffected: true, text };
 }
 
 function assessCauses(deployment: DeploymentState, findings: readonly DoctorFinding[]): Health[] {

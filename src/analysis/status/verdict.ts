@@ -6,6 +6,7 @@ import { formatNameList, MAX_LISTED_NAMES } from "#core/util/summarize-names";
 import { isAbsentDatabase } from "#deployment/state/database-dump";
 import { nameZone, UNNAMED_ZONE } from "#deployment/state/deployment-state";
 import type { Degradation } from "../doctor/index.ts";
+import type { PathCounts } from "../paths/summary.ts";
 import type { DeploymentStatus, Health, HealthState, TenantStatus, ZoneStatus } from "./status.ts";
 import { getWorstState, HEALTH_STATES, listTenantFaults, listUnavailableIc } from "./status.ts";
 
@@ -102,14 +103,22 @@ export function summarizeStatus(status: DeploymentStatus, isSelected = false): D
   const state = getWorstState(status);
   if (listUnavailableIc(status).length > 0 && state !== "failed")
     return { state, text: `Status unknown: ${describeUnreadDatabases(status)}` };
-  return { state, text: joinClauses(selectClauses(status, isSelected)) };
+  const blocked = isSelected ? describeBlockedPaths(status.paths) : [];
+  return { state, text: joinClauses([...selectClauses(status, isSelected), ...blocked]) };
 }
 
-/** Returns the worst state of some tenants, and a text such as "ts1 has failed". */
-export function summarizeTenants(tenants: readonly TenantStatus[]): DeploymentVerdict {
+/**
+ * Returns the worst state of some tenants, and a text such as "ts1 has failed".
+ *
+ * @param paths the counts of these tenants' paths
+ */
+export function summarizeTenants(
+  tenants: readonly TenantStatus[],
+  paths: PathCounts | null = null,
+): DeploymentVerdict {
   return {
     state: HEALTH_STATES.find((worst) => tenants.some(({ state }) => state === worst)) ?? "unknown",
-    text: joinClauses(describeSelectedTenants(tenants)),
+    text: joinClauses([...describeSelectedTenants(tenants), ...describeBlockedPaths(paths)]),
   };
 }
 
@@ -180,9 +189,14 @@ function describeIcDatabases(status: DeploymentStatus): Clause[] {
   return [createSentence("degraded", `the IC databases are degraded${describeReasons([ic])}`)];
 }
 
-function describePaths({ paths }: DeploymentStatus): Clause[] {
+function describePaths({ paths, waitingPaths: waiting = 0 }: DeploymentStatus): Clause[] {
   if (paths === null) return [];
-  const counts = { broken: paths.broken, "partly broken": paths["partly-broken"], unknown: paths.unknown };
+  const counts = {
+    broken: paths.broken - waiting,
+    "partly broken": paths["partly-broken"],
+    unknown: paths.unknown,
+    waiting,
+  };
   const parts = Object.entries(counts)
     .filter(([, count]) => count > 0)
     .map(
@@ -190,6 +204,16 @@ function describePaths({ paths }: DeploymentStatus): Clause[] {
         `${i === 0 ? formatCountedNoun(count, "path is", "paths are") : count} ${verdict}`,
     );
   return parts.length === 0 ? [] : [{ topic: "paths", text: parts.join(", ") }];
+}
+
+/** Blocked paths change no state, because they can be intended. A healthy tenant can still have no traffic at all. */
+function describeBlockedPaths(paths: PathCounts | null): Clause[] {
+  if (!paths?.blocked) return [];
+  const total = Object.values(paths).reduce((sum, count) => sum + count) - paths["not-connected"];
+  const verb = paths.blocked === 1 ? "is" : "are";
+  return [
+    { topic: "paths", text: `${paths.blocked} of ${formatCountedNoun(total, "path")} ${verb} blocked` },
+  ];
 }
 
 function describeZones({ zones }: DeploymentStatus, isSelected: boolean): Clause[] {

@@ -63,7 +63,7 @@ export function assembleTopology(
   const faults = new Map(
     listTenantFaults(status).map(({ kind, name, state, text }) => [`${kind} ${name}`, { state, text }]),
   );
-  const tenants = buildTenants(deployment, status);
+  const tenants = buildTenants(deployment, status, paths);
   const transits = buildTransits(deployment, findingIndex).map((transit) => {
     const fault = faults.get(`transit-${transit.kind} ${transit.name}`);
     return fault === undefined ? transit : { ...transit, fault };

@@ -33,13 +33,19 @@ export function listCauses(
   const unchecked = [...status.zones, ...listTenantFaults(status)].filter(
     ({ state, code }) => state === "unknown" && code === undefined,
   );
-  const gaps = [
-    ...listUnavailableIc(status).map((database) => ({ text: describeUnreachable(database), zones: [] })),
-    ...[...groupByKeys(unchecked, ({ text }) => [text])].map(([text, subjects]) => ({
+  // An unreadable IC database is also the reason why the zones are unknown.
+  const reasons = [
+    ...listUnavailableIc(status).map((database) => ({ text: describeUnreachable(database) })),
+    ...unchecked,
+  ];
+  const gaps = [...groupByKeys(reasons, ({ text }) => [text])].map(
+    ([text, subjects]): TopologyCause => ({
+      state: "unknown",
       text,
-      zones: subjects.flatMap((subject) => ("zone" in subject ? subject.zone : [])),
-    })),
-  ].map((gap): TopologyCause => ({ state: "unknown", ...gap, affectedZones: [] }));
+      zones: subjects.flatMap((subject) => ("zone" in subject ? String(subject.zone) : [])),
+      affectedZones: [],
+    }),
+  );
   const all = [...faults, ...gaps, ...listPathCauses([...faults, ...gaps], paths)];
   const sorted = HEALTH_STATES.flatMap((state) => all.filter((cause) => cause.state === state));
   // The text of a tenant is that of a single finding, which `groupByCause` may have combined with others.

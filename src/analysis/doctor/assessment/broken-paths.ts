@@ -10,7 +10,7 @@ import { countAllPaths } from "#analysis/paths/summary";
 const GROUPS = Symbol("groups");
 
 type TransitPaths = Pick<PathGroup, "sources" | "destinations" | "transits"> &
-  Partial<Pick<ReachabilityChange, "after">>;
+  Partial<Pick<ReachabilityChange, "after"> & Pick<PathGroup, "causes">>;
 
 interface TrackedPaths extends BrokenPaths {
   readonly [GROUPS]?: readonly TransitPaths[];
@@ -43,5 +43,10 @@ export function mergeBrokenPaths(all: readonly TrackedPaths[]): BrokenPaths | un
   const groups = [...new Set(all.flatMap(listSummarizedPaths))];
   const isTotalLoss = all.some((paths) => paths.isTotalLoss);
   // Keep the example, which already has the names of Neutron routers.
-  return { ...summarizeBrokenPaths(groups, { trace: first.trace, isTotalLoss }), example: first.example };
+  const summary = summarizeBrokenPaths(groups, { trace: first.trace, isTotalLoss });
+  return {
+    ...summary,
+    example: first.example,
+    ...(all.every(({ isWaiting }) => isWaiting) && { isWaiting: true }),
+  };
 }

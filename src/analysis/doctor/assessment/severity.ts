@@ -1,5 +1,6 @@
 /** Decides the severity and the state of a finding. No other code changes the severity that a check has declared. */
 
+import type { BrokenPaths } from "#analysis/fixes/finding";
 import type { CronJob } from "#core/model/liveness/cron-job";
 import type { Severity } from "#core/util/severity";
 import type { DeploymentState } from "#deployment/state/deployment-state";
@@ -7,6 +8,7 @@ import { isReadFromFiles } from "../facts/zones/zone-liveness.ts";
 import type { DoctorCheck } from "../model/check.ts";
 import { getAssertionKind } from "../model/check.ts";
 import type { Detection, DoctorFinding } from "../model/doctor-finding.ts";
+import { listSummarizedPaths } from "./broken-paths.ts";
 
 /** Returns a finding with its final severity and, for a warning that degrades the state, the reason. */
 export function assessFinding(
@@ -20,13 +22,22 @@ export function assessFinding(
   // An invalid value is a mistake even if no path needs it, and write commands must refuse it.
   if (detection.isUnconfirmed)
     return { ...finding, severity: check.inChange?.validation === "invalid-input" ? "warning" : "note" };
-  const severity =
-    !isOverdue && findAwaitedCronJob(deployment, check, detection) !== undefined
-      ? "warning"
-      : decideSeverity(deployment, check, detection, isOverdue);
+  const isScheduled = !isOverdue && findAwaitedCronJob(deployment, check, detection) !== undefined;
+  const severity = isScheduled ? "warning" : decideSeverity(deployment, check, detection, isOverdue);
   const ofPaths = detection.pending.length > 0 ? "paths-waiting" : "paths-broken";
   const degrades = finding.paths === undefined ? declared : ofPaths;
-  return { ...finding, severity, ...(severity === "warning" && degrades !== undefined && { degrades }) };
+  const { paths } = finding;
+  return {
+    ...finding,
+    severity,
+    ...(severity === "warning" && degrades !== undefined && { degrades }),
+    ...(isScheduled && paths && lacksOnlyRoutes(paths) && { paths: { ...paths, isWaiting: true } }),
+  };
+}
+
+/** A controller that has not run has removed no route, so such paths are new. An outdated row can break an old one. */
+function lacksOnlyRoutes(paths: BrokenPaths): boolean {
+  return listSummarizedPaths(paths).every(({ causes }) => causes?.every(({ cause }) => cause === "no-route"));
 }
 
 /** Returns the state that an assessed finding gives to the zone or tenant that can repair it. */

@@ -30,6 +30,7 @@ import {
   withMemoizationInSteps,
 } from "#deployment/state/deployment-state";
 import { omitIgnoredOptions } from "#deployment/state/ignored-options";
+import { referToLostSite } from "../assessment/lost-site.ts";
 import { assessPaths } from "../assessment/path-assessment.ts";
 import { referToPeer } from "../assessment/peer-contact.ts";
 import { assessFinding, findAwaitedCronJob } from "../assessment/severity.ts";
@@ -238,6 +239,7 @@ export function* inspectInSteps(
       findings: detections
         .filter(({ finding }) => selected.has(finding.code))
         .map((detection) => completeFinding(deployment, detection, overdue))
+        .map((finding) => referToLostSite(deployment, getCheck(finding.code), finding))
         .map((finding) => annotateFinding(referToPeer(finding, peers), annotate))
         .sort(compareFindings),
       checks: [...selected],

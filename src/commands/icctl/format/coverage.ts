@@ -27,13 +27,21 @@ export const NO_PATHS_REASON =
  *
  * @example describePathCounts(counts); // "Paths between zones: 2 unknown, 4 reachable; see ovn-icctl reachability."
  */
-export function describePathCounts(counts: PathCounts | null, selection: SelectionOptions = {}): string {
+export function describePathCounts(
+  all: PathCounts | null,
+  selection: SelectionOptions = {},
+  waiting = 0,
+): string {
   // `--zone` selects findings, but does not restrict the counts.
   const label = selection.zone === undefined ? "Paths between zones" : "Paths between all zones";
-  if (counts === null) return `${label}: unknown.`;
-  const parts = PATH_VERDICTS.filter((verdict) => counts[verdict] > 0).map(
-    (verdict) => `${counts[verdict]} ${nameVerdict(verdict)}`,
-  );
+  if (all === null) return `${label}: unknown.`;
+  const counts = { ...all, broken: all.broken - waiting };
+  const parts = [
+    ...PATH_VERDICTS.filter((verdict) => counts[verdict] > 0).map(
+      (verdict) => `${counts[verdict]} ${nameVerdict(verdict)}`,
+    ),
+    ...(waiting > 0 ? [`${waiting} waiting for sync`] : []),
+  ];
   if (parts.length === 0) return `${label}: none. ${NO_PATHS_REASON}`;
   const needsAttention = counts.broken + counts["partly-broken"] + counts.unknown > 0;
   return `${label}: ${parts.join(", ")}${needsAttention ? `; see ${formatFollowUp(["reachability"], selection)}` : ""}.`;

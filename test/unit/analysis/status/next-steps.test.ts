@@ -12,8 +12,10 @@ const DENIED = "unix:/run/ic.sock: Permission denied";
 const COMMAND = { zone: null, argv: ["true"] };
 const UNDO = undoFix("az1", []);
 
+let faultCount = 0;
+/** Returns a fault with commands of its own, because faults with equal commands share a step. */
 const fault = (code: string, commands = 1) =>
-  ({ state: "failed", code, fix: Array(commands).fill(COMMAND) }) as const;
+  ({ state: "failed", code, fix: Array(commands).fill({ ...COMMAND, zone: `z${faultCount++}` }) }) as const;
 
 test.each([
   ["az1", "Connection refused", RUNNING],

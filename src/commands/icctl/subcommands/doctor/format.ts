@@ -263,8 +263,8 @@ function describeOccurrences({ occurrences }: DoctorFinding, maxItems: number): 
   return [`${occurrences.count} findings have this cause (use -v for all), such as:`, ...examples];
 }
 
-function describeBrokenPaths({ count, example }: BrokenPaths, { grade }: DoctorFinding): string {
-  const verb = grade === "narrowed" ? "affects" : "breaks";
+function describeBrokenPaths({ count, example, isWaiting }: BrokenPaths, { grade }: DoctorFinding): string {
+  const verb = grade === "narrowed" ? "affects" : isWaiting ? "delays" : "breaks";
   return toPrintable(`${verb} ${count === 1 ? "the path" : `${count} paths, such as`} ${example}`);
 }
 
@@ -326,7 +326,9 @@ function describeEvidence(diagnosis: DoctorReport, { status, verbose, selection 
   const showsPaths =
     paths !== null && (isClean || selection?.zone !== undefined || listUnavailableIc(status).length > 0);
   const verified = [
-    ...(showsPaths ? [describePathCounts(paths, selection), ...describeUnknownPeers(status)] : []),
+    ...(showsPaths
+      ? [describePathCounts(paths, selection, status.waitingPaths), ...describeUnknownPeers(status)]
+      : []),
     ...(isClean ? describeAssertionCounts(assertions) : []),
   ];
   if (verbose === true)

@@ -125,7 +125,7 @@ function formatWithLimit(
     ...describeCronJobsAndDrains(zones, maxItems),
     ...(unreadIc.length === 0 ? [`${icLabel}: ${icText}.`] : []),
     ...describeIcServers(ic),
-    describePathCounts(paths, selection),
+    describePathCounts(paths, selection, status.waitingPaths),
     ...(paths?.blocked && !hasBaseline ? [BLOCKED_PATHS_HINT] : []),
     ...describeUnknownPeers(status),
     ...describeLossCounts(status.losses),

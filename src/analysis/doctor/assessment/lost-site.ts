@@ -1,0 +1,42 @@
+/** The next step for a zone that has stopped responding as a whole. */
+import { getConnectionErrorCode, isSocketAccessDenied } from "#core/util/connection-failures";
+import type { Fix } from "#core/util/problem";
+import { suggestArgv } from "#core/util/suggested-commands";
+import { isDatabaseDump } from "#deployment/state/database-dump";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import type { DoctorCheck } from "../model/check.ts";
+import type { DoctorFinding } from "../model/doctor-finding.ts";
+
+/**
+ * Replaces the fix for a failed controller or tunnel if neither database of its zone responds. Restarting one
+ * process cannot help then. Only a test of the VMs shows whether the site still forwards traffic.
+ */
+export function referToLostSite(
+  deployment: DeploymentState,
+  { stage }: Pick<DoctorCheck, "stage">,
+  finding: DoctorFinding,
+): DoctorFinding {
+  if (finding.severity !== "error" || (stage !== "controller" && stage !== "gateways")) return finding;
+  const [zone, other] = (finding.suspectZones ?? [finding.zone]).filter((name) => isSilent(deployment, name));
+  if (zone == null || other !== undefined) return finding;
+  const drain: Fix = {
+    zone: null,
+    argv: suggestArgv("az", "drain", zone, "--allow", `unreachable-zone=${zone}`),
+    condition: `the VMs of ${zone} do not respond either, like its NB and SB (see "A site is lost" in docs/runbook.md)`,
+  };
+  return { ...finding, fix: [drain, ...finding.fix.filter(({ isInspection }) => isInspection)] };
+}
+
+function isSilent(deployment: DeploymentState, zone: string | null): boolean {
+  const dumps = deployment.findConfiguredZone(zone)?.dumps;
+  return (
+    dumps !== undefined &&
+    [dumps.nb, dumps.sb].every(
+      (dump) =>
+        !isDatabaseDump(dump) &&
+        dump.remote !== null &&
+        !isSocketAccessDenied(dump.reason) &&
+        ["unreachable", "timeout"].includes(getConnectionErrorCode(dump.reason)),
+    )
+  );
+}
