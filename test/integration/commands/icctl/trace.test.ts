@@ -150,3 +150,31 @@ test("accepts and prints Neutron names, compares every leg with ovn-trace, and t
     stderr: expect.stringMatching(/^ovn-icctl trace: cannot read IC-SB: /),
   });
 });
+
+test("the exit status of dual-stack names covers both families, unless an option selects one", async () => {
+  const { sandbox, nbctl } = await startTwoZones();
+  await nbctl(
+    "az1",
+    ...joinCtlCommands("lsp-add ls1 vm1", "lsp-add ls1 vm2", "acl-add ls1 to-lport 100 ip6 drop"),
+  );
+  for (const n of [1, 2]) {
+    await nbctl(
+      "az1",
+      "--wait=sb",
+      "lsp-set-addresses",
+      `vm${n}`,
+      `0a:00:00:00:00:0${n} 10.0.1.1${n} fd00::${n}`,
+    );
+    await sandbox.run("ovn-sbctl", ["lsp-bind", `vm${n}`, "gw1"], "az1");
+  }
+  const trace = async (...options: string[]) => {
+    const { status, stdout } = await runOvnIc(sandbox, "trace", "vm1", "vm2", "--json", ...options);
+    return [status, parseJsonOutput(stdout)];
+  };
+  const ipv6 = { verdict: "unreachable", forward: { source: "fd00::1" } };
+  expect(await trace()).toMatchObject([2, { ...ipv6, otherFamily: { family: 4, verdict: "reachable" } }]);
+  expect(await trace("-6")).toMatchObject([2, { ...ipv6, otherFamily: null }]);
+  expect(await trace("-4")).toMatchObject([0, { verdict: "reachable", otherFamily: null }]);
+  expect((await runOvnIc(sandbox, "trace", "vm1", "vm2")).stdout.split("\n")[0]).toContain("IPv4");
+  expect(await runOvnIc(sandbox, "trace", "vm1", "vm2", "-4", "-6")).toMatchObject({ status: 1 });
+});

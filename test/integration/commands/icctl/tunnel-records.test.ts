@@ -6,7 +6,12 @@ import { dumpDatabase } from "#deployment/reader/dump-database";
 import { startMonitor } from "#test/harness/icctl/monitor";
 import { shareTenants } from "#test/harness/icctl/tenants";
 import { parseJsonOutput } from "#test/harness/json-output";
-import { createTempDirectory, runOvnIc } from "#test/harness/programs/ic-daemon";
+import {
+  createTempDirectory,
+  OVN_ICCTL_COMMAND,
+  runOvnIc,
+  runProgram,
+} from "#test/harness/programs/ic-daemon";
 import { expectEventually } from "#test/harness/wait";
 
 const getSandbox = shareTenants({ tenants: 1 });
@@ -14,6 +19,7 @@ const getSandbox = shareTenants({ tenants: 1 });
 const getThreeTenants = shareTenants({ tenants: 3 });
 /** az1-gw2 is active for t2, and is the standby of t1. */
 const getTwoTenants = shareTenants({ tenants: 2 });
+const getPipedTenants = shareTenants({ tenants: 2 });
 
 function formatRecord(state: "up" | "down"): string {
   const time = Date.now();
@@ -114,4 +120,18 @@ test("the commands for one tenant use the fault that its standby has for another
   await run("doctor mute IC0114");
   for (const move of moves) expect(await run(move)).toMatchObject({ status: 2 });
   expect(await listPorts()).toMatchObject({ ports: [{ state: "redundant" }] });
+});
+
+test("a selection with a tunnel fault reads a snapshot from a pipe", async () => {
+  const sandbox = await getPipedTenants();
+  const record = ["create", "Chassis_Private", "name=az1-gw1", "nb_cfg=1000", formatRecord("down")];
+  await sandbox.run("ovn-sbctl", record, "az1");
+  const file = join(createTempDirectory(), "a.snap");
+  await runOvnIc(sandbox, "snapshot", "save", file);
+  for (const command of [["status"], ["gateway", "list"]]) {
+    const args = [...OVN_ICCTL_COMMAND, ...command, "--switch=ts-t1", "--from"];
+    const piped = await runProgram(["sh", "-c", 'cat "$0" | "$@" /dev/stdin', file, ...args]);
+    expect(piped.stderr).toBe("");
+    expect(piped.status).toBe((await runProgram([...args, file])).status);
+  }
 });
