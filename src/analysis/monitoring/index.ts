@@ -19,7 +19,7 @@
 
 export { IncrementalHealth } from "./incremental-health.ts";
 export { LOSS_RETENTION_MS } from "./losses/path-memory.ts";
-export { excuseReconnectingControllers } from "./reconnections.ts";
+export { excuseReconnectingProcesses } from "./reconnections.ts";
 export { RoundPause } from "./round-pause.ts";
 export { WorkloadPause } from "./workload-pause.ts";
 

@@ -2,7 +2,7 @@ import { onAbort } from "ovsdb-client-ts/internal";
 import type { Mute } from "#analysis/doctor/index";
 import type { MonitorReport } from "#analysis/monitoring/index";
 import {
-  excuseReconnectingControllers,
+  excuseReconnectingProcesses,
   IncrementalHealth,
   RoundPause,
   WorkloadPause,
@@ -224,7 +224,9 @@ export class HealthMonitor {
   }
 
   #setLiveness(liveness: DeploymentLiveness, excusedSince: number): void {
-    this.#live.replicas.liveness = excuseReconnectingControllers(liveness, this.#returnedAt, excusedSince);
+    const { replicas } = this.#live;
+    const unreadable = replicas.databases.filter(({ unavailableReason }) => unavailableReason !== null);
+    replicas.liveness = excuseReconnectingProcesses(liveness, this.#returnedAt, excusedSince, unreadable);
   }
 
   #requestEvaluation(): void {
