@@ -111,8 +111,8 @@ export async function listenHttp(
   };
 }
 
-/** @throws DaemonError if the address is invalid. */
-function parseAddress(where: string): { readonly host: string; readonly port: number } {
+/** Splits a listen address. @throws DaemonError if the address is invalid. */
+export function parseAddress(where: string): { readonly host: string; readonly port: number } {
   const [, bracketed, plain, port = ""] = /^(?:\[([^\]]+)\]:|([^:]*):)?(\d{1,5})$/.exec(where) ?? [];
   if (port !== "" && Number(port) <= 65535)
     return { host: bracketed ?? (plain || "127.0.0.1"), port: Number(port) };

@@ -110,6 +110,11 @@ export class IncrementalHealth {
     return this.#merged;
   }
 
+  /** The losses, for a caller that stores them and reads their rows. It must not be used during `evaluate`. */
+  get memory(): Pick<PathMemory, "listRecords" | "restore" | "followRenames" | "takeNeededRows"> {
+    return this.#memory;
+  }
+
   /** How often a path was retired. */
   get retiredPaths(): number {
     return this.#memory.retiredCount;
@@ -180,6 +185,7 @@ export class IncrementalHealth {
     const deployment = applyTunnelMutes(state, mutes);
     const inputs = describeSharedInputs(deployment.withOptionalIc(), omitExpiredMutes(mutes, new Date()));
     this.#setInputs(inputs);
+    this.#memory.followRenames(deployment);
     if (this.#needsAssignment) this.#assign(deployment);
     const wasComplete = this.isComplete;
     const due = this.#listUnits().filter(

@@ -12,6 +12,7 @@
  *
  * - The monitor has no rules of its own. A shard runs the analyses of `status` and `doctor`, and `losses` makes the
  *   same comparison as `doctor --baseline`.
+ * - A loss is stored with its baseline, so the same comparison decides after a restart whether it continues.
  * - `reports` runs no check and traces no path, so a request does not repeat an analysis.
  */
 
@@ -22,6 +23,12 @@ export { LOSS_RETENTION_MS } from "./losses/path-memory.ts";
 export { excuseReconnectingProcesses } from "./reconnections.ts";
 export { RoundPause } from "./round-pause.ts";
 export { WorkloadPause } from "./workload-pause.ts";
+
+// The losses that outlast a restart.
+
+export type { LossRecord, LossRecords } from "./losses/loss-records.ts";
+export { selectRecords } from "./losses/loss-records.ts";
+export { SavedState } from "./shards/saved-state.ts";
 
 // The results.
 

@@ -10,13 +10,16 @@ import { deliversAny } from "#analysis/paths/total-loss";
 import type { Steps } from "#core/util/steps";
 import { selectAttached } from "#deployment/scope/select-domains";
 import type { DomainSelector } from "#deployment/state/deployment-scope";
+import type { DeploymentState } from "#deployment/state/deployment-state";
 import { listUnavailableDatabases } from "#deployment/state/deployment-state";
 import { omitIgnoredOptions } from "#deployment/state/ignored-options";
 import type { EvaluationInput } from "../shards/evaluation-unit.ts";
 import { EvaluationUnit } from "../shards/evaluation-unit.ts";
 import { PathDivider } from "../shards/path-divider.ts";
-import type { SavedState } from "../shards/saved-state.ts";
+import { SavedState } from "../shards/saved-state.ts";
 import { listSeeds } from "../shards/shard.ts";
+import type { ZoneIdentity, ZoneRenames } from "./zone-renames.ts";
+import { findPendingRenames, findRenames, identifyZones, renamePaths } from "./zone-renames.ts";
 
 type Losses = Pick<BaselineComparison, "losses">;
 
@@ -36,12 +39,13 @@ export class KeptBaseline extends EvaluationUnit<Losses> {
   override seeds: DomainSelector | null;
   /** When the next state was evaluated, on the clock of `performance.now`. */
   readonly endedAt = performance.now();
-  readonly #saved: SavedState;
+  #saved: SavedState;
+  #zones: readonly ZoneIdentity[];
   readonly #transits: ReadonlySet<string>;
-  readonly #nextPaths = new PathDivider<PathGroup>([]);
+  #nextPaths = new PathDivider<PathGroup>([]);
   /** If a database was unreadable, the paths that worked without it. The state is no baseline for other paths. */
-  readonly #knownPaths: PathDivider<PathGroup> | null;
-  readonly #undos: readonly Undo[];
+  #knownPaths: PathDivider<PathGroup> | null;
+  #undos: readonly Undo[];
 
   /**
    * @param groups the paths of the saved state
@@ -51,7 +55,8 @@ export class KeptBaseline extends EvaluationUnit<Losses> {
   constructor(saved: SavedState, groups: readonly PathGroup[], undos: readonly Undo[], duration: number) {
     super();
     const state = saved.restore().withOptionalIc();
-    this.seeds = state.scope && { ...selectAttached(state), switches: listSeeds(state).switches.toSorted() };
+    this.seeds = selectSeeds(state);
+    this.#zones = identifyZones(state);
     this.#saved = saved;
     this.#transits = new Set(groups.flatMap(({ transits }) => transits));
     const isPartial = listUnavailableDatabases(state).length > 0;
@@ -60,10 +65,37 @@ export class KeptBaseline extends EvaluationUnit<Losses> {
     this.duration = duration;
   }
 
-  protected override *analyze({ deployment }: EvaluationInput): Steps<Losses> {
+  /** The rows with which the paths worked. */
+  get saved(): SavedState {
+    return this.#saved;
+  }
+
+  /** Gives the saved zones their current names, and returns the names that have changed. */
+  followRenames(current: readonly ZoneIdentity[]): ZoneRenames {
+    const renames = findRenames(this.#zones, current);
+    if (renames.size === 0) return renames;
+    const rename = (paths: PathDivider<PathGroup>) => paths.map((group) => renamePaths(group, renames));
+    this.#saved = this.#saved.renameZones(renames);
+    const state = this.#saved.restore().withOptionalIc();
+    this.seeds = selectSeeds(state);
+    this.#zones = identifyZones(state);
+    this.#nextPaths = rename(this.#nextPaths);
+    this.#knownPaths &&= rename(this.#knownPaths);
+    this.#undos = this.#undos.map((undo) => ({ ...undo, paths: rename(undo.paths) }));
+    // The result has the old names.
+    this.result = null;
+    this.markSharedChange();
+    return renames;
+  }
+
+  protected override *analyze({ deployment, unscoped }: EvaluationInput): Steps<Losses> {
+    // A zone that also appears as a peer has the same traffic, but its paths would not match the saved ones.
+    const pending = findPendingRenames(this.#zones, identifyZones(unscoped));
+    const current =
+      pending.size === 0 ? deployment : new SavedState(deployment, unscoped).renameZones(pending).restore();
     const { losses } = yield* compareWithBaseline(
       omitIgnoredOptions(this.#saved.restore().withOptionalIc()),
-      omitIgnoredOptions(omitInconsistentZones(deployment.withOptionalIc())),
+      omitIgnoredOptions(omitInconsistentZones(current.withOptionalIc())),
     );
     return {
       losses: losses.flatMap((loss) => this.#selectKnown(loss)).flatMap((loss) => this.#omitUndone(loss)),
@@ -106,6 +138,10 @@ export class KeptBaseline extends EvaluationUnit<Losses> {
       ]
     );
   }
+}
+
+function selectSeeds(state: DeploymentState): DomainSelector | null {
+  return state.scope && { ...selectAttached(state), switches: listSeeds(state).switches.toSorted() };
 }
 
 function isUndo({ changes }: Undo, { changed }: LossCause): boolean {

@@ -13,14 +13,22 @@ import type { LossCause, PathLoss } from "#analysis/doctor/baseline/comparison";
 import { isStopped } from "#analysis/doctor/checks/routes/path-lost";
 import type { PathGroup } from "#analysis/paths/paths";
 import { countPaths, getCauseKey, LOSS_GRADES, listEndZones } from "#analysis/paths/paths";
+import { analyzeReachabilityInSteps } from "#analysis/reachability/index";
 import { groupByKeys } from "#core/util/group-by";
 import type { Steps } from "#core/util/steps";
+import { selectAttached } from "#deployment/scope/select-domains";
+import type { DomainSelector } from "#deployment/state/deployment-scope";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import { omitIgnoredOptions } from "#deployment/state/ignored-options";
 import type { HealthSummary, LostPaths } from "../shards/health-summary.ts";
 import { PathDivider } from "../shards/path-divider.ts";
 import type { Shard, ShardResult } from "../shards/shard.ts";
 import type { Undo } from "./kept-baseline.ts";
 import { KeptBaseline } from "./kept-baseline.ts";
+import type { LossRecords } from "./loss-records.ts";
+import { selectRecords } from "./loss-records.ts";
 import { mayHaveLostTraffic } from "./possible-losses.ts";
+import { identifyZones, renamePaths } from "./zone-renames.ts";
 
 /** After this time, a loss counts as accepted. */
 export const LOSS_RETENTION_MS = 24 * 3_600_000;
@@ -65,6 +73,9 @@ export class PathMemory {
   /** The results of the baselines that `#tracked` includes. */
   readonly #merged = new WeakSet<object>();
 
+  /** The restored or renamed baselines that `takeNeededRows` has not reported. */
+  readonly #unreported = new WeakSet<KeptBaseline>();
+
   /** @param timeout how long a loss must last, so that a change in several transactions is not reported */
   constructor(timeout: number) {
     this.#timeout = timeout;
@@ -75,19 +86,83 @@ export class PathMemory {
     return this.#tracked.flatMap(({ baseline, wasStopped }) => (wasStopped ? baseline : []));
   }
 
+  /** Returns the losses that have lasted for the timeout, for `restore` in a later process. */
+  listRecords(now: number): LossRecords {
+    const positions = new Map<KeptBaseline | undefined, number>(this.baselines.map((own, i) => [own, i]));
+    const lasting = this.#tracked.filter(({ startedAt }) => now >= startedAt + this.#timeout);
+    const losses = rankLosses(lasting).map((loss) => ({
+      sources: loss.sources,
+      destinations: loss.destinations,
+      grade: loss.grade,
+      since: loss.since,
+      wasStopped: loss.wasStopped,
+      hasDrainedEnd: loss.hasDrainedEnd,
+      baseline: positions.get(loss.baseline) ?? -1,
+      lastWorking: positions.get(loss.lastWorking) ?? null,
+    }));
+    const used = new Set(losses.flatMap(({ baseline, lastWorking }) => [baseline, lastWorking]));
+    return selectRecords({ baselines: this.baselines.map(({ saved }) => saved), losses }, (i) => used.has(i));
+  }
+
+  /** Adds the losses of an earlier process. Each is reported only if its baseline still shows it. */
+  *restore(records: LossRecords, now: number): Steps<void> {
+    // A recorded loss was confirmed, even if the system clock has been set back since then.
+    const epoch = Date.now();
+    const getStart = (since: string) => now - Math.max(epoch - Date.parse(since), this.#timeout);
+    const baselines: KeptBaseline[] = [];
+    for (const saved of records.baselines) {
+      const { groups } = yield* analyzeReachabilityInSteps(
+        omitIgnoredOptions(saved.restore().withOptionalIc()),
+      );
+      baselines.push(new KeptBaseline(saved, groups, [], 0));
+    }
+    const tracked = records.losses.flatMap((record): TrackedLoss[] => {
+      const [baseline, lastWorking] = [baselines[record.baseline], baselines[record.lastWorking ?? -1]];
+      const history = { ...record, lastWorking, startedAt: getStart(record.since) };
+      return baseline
+        ? [{ ...history, baseline, after: null, transits: [], attachments: [], causes: [] }]
+        : [];
+    });
+    const kept = this.#selectBaselines(tracked, now);
+    for (const baseline of kept) this.#unreported.add(baseline);
+    this.baselines = [...baselines.filter((baseline) => kept.has(baseline)), ...this.baselines];
+    this.#tracked = [...tracked.filter(({ baseline }) => kept.has(baseline)), ...this.#tracked];
+  }
+
+  /** Gives the zones of the baselines and losses their names in `deployment`. Call it before evaluating them. */
+  followRenames(deployment: DeploymentState): void {
+    if (this.baselines.length === 0) return;
+    const zones = identifyZones(deployment);
+    for (const baseline of this.baselines) {
+      const renames = baseline.followRenames(zones);
+      if (renames.size === 0) continue;
+      this.#unreported.add(baseline);
+      this.#tracked = this.#tracked.map((loss) =>
+        loss.baseline === baseline ? renamePaths(loss, renames) : loss,
+      );
+    }
+  }
+
+  /**
+   * Returns the rows of the baselines that were restored or renamed since the last call. A reader omits a detached
+   * router unless it has seen the router attached under the zone's current name, and the router would appear deleted.
+   */
+  takeNeededRows(): NonNullable<DomainSelector["rows"]> {
+    return this.baselines
+      .filter((baseline) => this.#unreported.delete(baseline))
+      .flatMap(({ saved }) => selectAttached(saved.restore().withOptionalIc()).rows ?? []);
+  }
+
   /** Must be called after each evaluation of shards or baselines. */
   *update(shards: readonly Shard[], now: number): Steps<void> {
     yield* this.#addBaselines(shards, now);
     if (this.baselines.some(({ result }) => result !== null && !this.#merged.has(result)))
       yield* this.#mergeLosses(now);
-    const isOpen = ({ grade, startedAt }: TrackedLoss) =>
-      grade !== "retired" && now < startedAt + LOSS_RETENTION_MS;
-    // The paths of a drained zone must return when it is undrained.
-    const kept = this.#selectBaselines(this.#tracked.filter((loss) => isOpen(loss) || loss.hasDrainedEnd));
+    const kept = this.#selectBaselines(this.#tracked, now);
     this.baselines = this.baselines.filter((baseline) => baseline.result === null || kept.has(baseline));
-    this.#tracked = this.#tracked.filter(({ baseline }) => kept.has(baseline));
+    this.#tracked = this.#tracked.filter(({ baseline }) => baseline.result === null || kept.has(baseline));
     if (!shards.some(({ hasChange, result }) => hasChange && result?.saved)) this.#settled = this.#tracked;
-    const open = this.#tracked.filter(isOpen);
+    const open = this.#tracked.filter((loss) => isOpen(loss, now));
     // A pending change of the rows may have ended the loss.
     const confirmed = open.filter(
       ({ baseline, startedAt }) => baseline.currentAt >= startedAt + this.#timeout,
@@ -157,26 +232,36 @@ export class PathMemory {
       }
       assigned.add(loss);
     }
-    this.#tracked = tracked;
+    // A restored or renamed baseline keeps its losses until it is evaluated.
+    this.#tracked = [...tracked, ...this.#tracked.filter(({ baseline }) => baseline.result === null)];
     for (const { result } of this.baselines) if (result !== null) this.#merged.add(result);
   }
 
   /**
-   * Selects the baselines that show the given losses, up to `MAX_BASELINES_PER_SHARD` for each shard.
+   * Selects the baselines that show open losses, up to `MAX_BASELINES_PER_SHARD` for each shard.
    * Baselines with more severe losses are preferred, and then those with more recent losses. Those that only supply
    * old values come last.
    */
-  #selectBaselines(losses: readonly TrackedLoss[]): Set<KeptBaseline> {
-    const ranked = losses.toSorted(
-      (left, right) =>
-        LOSS_GRADES.indexOf(left.grade) - LOSS_GRADES.indexOf(right.grade) ||
-        right.startedAt - left.startedAt,
-    );
+  #selectBaselines(losses: readonly TrackedLoss[], now: number): Set<KeptBaseline> {
+    // The paths of a drained zone must return when it is undrained.
+    const ranked = rankLosses(losses.filter((loss) => isOpen(loss, now) || loss.hasDrainedEnd));
     const needed = new Set(ranked.map(({ baseline }) => baseline));
     for (const { lastWorking } of ranked) if (lastWorking) needed.add(lastWorking);
     const byShard = groupByKeys(needed, ({ seeds }) => [seeds?.switches?.[0]]);
     return new Set([...byShard.values()].flatMap((own) => own.slice(0, MAX_BASELINES_PER_SHARD)));
   }
+}
+
+function isOpen({ grade, startedAt }: TrackedLoss, now: number): boolean {
+  return grade !== "retired" && now < startedAt + LOSS_RETENTION_MS;
+}
+
+/** Sorts losses by grade, and then puts the more recent ones first. */
+function rankLosses(losses: readonly TrackedLoss[]): TrackedLoss[] {
+  return losses.toSorted(
+    (left, right) =>
+      LOSS_GRADES.indexOf(left.grade) - LOSS_GRADES.indexOf(right.grade) || right.startedAt - left.startedAt,
+  );
 }
 
 /**

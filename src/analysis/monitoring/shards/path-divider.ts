@@ -23,6 +23,11 @@ export class PathDivider<T extends PathSet> {
     for (const key of listOwnerPairs(set)) getOrCreate(this.#index, key, () => []).push(set);
   }
 
+  /** Returns an index of the converted sets. */
+  map(convert: (set: T) => T): PathDivider<T> {
+    return new PathDivider([...new Set([...this.#index.values()].flat())].map(convert));
+  }
+
   /** Returns the paths of a set that no indexed set contains. */
   subtract(set: PathSet): PathSet[] {
     return this.divide(set).filter(({ match }) => match === undefined);

@@ -1,6 +1,6 @@
 import { onAbort } from "ovsdb-client-ts/internal";
 import type { Mute } from "#analysis/doctor/index";
-import type { MonitorReport } from "#analysis/monitoring/index";
+import type { LossRecords, MonitorReport } from "#analysis/monitoring/index";
 import {
   excuseReconnectingProcesses,
   IncrementalHealth,
@@ -18,6 +18,7 @@ import { probeLiveness } from "#deployment/probes/probe-liveness";
 import { LiveDeployment, needInterconnection } from "#deployment/reader/index";
 import type { DatabaseId } from "#deployment/state/database-id";
 import type { DeploymentState } from "#deployment/state/deployment-state";
+import type { LossFile } from "./loss-file.ts";
 
 /** The settings of a `HealthMonitor`. Durations are in milliseconds. */
 interface HealthMonitorOptions extends ConnectionLimits {
@@ -25,6 +26,8 @@ interface HealthMonitorOptions extends ConnectionLimits {
   readonly interval: number;
   /** Returns the current mutes. It is called once per interval. */
   readonly readMutes: () => readonly Mute[];
+  /** Keeps the losses across a restart. Default: none. */
+  readonly lossFile?: LossFile | undefined;
 }
 
 /** The default pause between two runs of the liveness analysis. */
@@ -47,6 +50,9 @@ const INTERVALS_PER_SERVER_PROBE = 6;
  * may therefore take only this share of the time for which the probe has been waiting.
  */
 const MAX_SHARE_OF_PROBE_TIME = 0.2;
+
+/** How long the first evaluation waits for the loss file, and how long the end of `run` waits for its last write. */
+const LOSS_FILE_TIMEOUTS_MS = { load: 30_000, flush: 3000 } as const;
 
 /**
  * Follows the databases of a deployment, probes its components periodically, and evaluates its health after
@@ -80,6 +86,10 @@ export class HealthMonitor {
   #hasStateChange = true;
   /** When each database last became readable after an outage. */
   readonly #returnedAt = new Map<DatabaseId, number>();
+  /** The UUID of IC_NB_Global when IC-NB was last read. */
+  #identity: string | undefined;
+  /** The progress of reading the loss file. Its records wait here for the next evaluation. */
+  #storedLosses: "unread" | "loading" | LossRecords | "restored" = "unread";
   #wakeProbes = () => {};
   #wakeEvaluation = () => {};
 
@@ -138,6 +148,7 @@ export class HealthMonitor {
     await this.#waitForReplicas(signal);
     await this.#probe(signal, true);
     await Promise.all([this.#runProbes(signal), this.#runEvaluations(signal, onUpdate)]);
+    if (this.#options.lossFile) await waitAtMost(this.#options.lossFile.flush(), LOSS_FILE_TIMEOUTS_MS.flush);
   }
 
   /** Closes the connections. */
@@ -248,10 +259,12 @@ export class HealthMonitor {
     while (!signal.aborted) {
       this.#includeDueChanges();
       this.#evaluation = this.#roundPause.measureRound(this.#incremental, async () =>
-        runInTimeSlices(this.#evaluate(await this.#live.read()), signal),
+        runInTimeSlices(this.#evaluate(await this.#readState(signal)), signal),
       );
       await this.#evaluation;
       if (signal.aborted) return;
+      if (this.#identity !== undefined && this.#storedLosses === "restored")
+        this.#options.lossFile?.save(this.#identity, this.#incremental.memory.listRecords(performance.now()));
       onUpdate(this.#report);
       const wait = Math.min(this.#incremental.dueAt - performance.now(), this.#options.interval);
       if (wait > 0 && !this.#hasNewInput)
@@ -261,6 +274,37 @@ export class HealthMonitor {
       const minPause = wait > 0 || this.#probingSince !== null ? BATCH_WINDOW_MS : YIELD_MS;
       await interruptibleSleep(Math.max(minPause, this.#roundPause.endsAt - performance.now()), signal);
     }
+  }
+
+  /** Reads the interconnection, and the rows with which the baselines of the losses are compared. */
+  async #readState(signal: AbortSignal): Promise<DeploymentState> {
+    const { memory } = this.#incremental;
+    const state = await this.#live.read();
+    this.#identity = state.ic.icNb.IC_NB_Global.first()?._uuid ?? this.#identity;
+    await this.#restoreLosses(signal);
+    memory.followRenames(state);
+    const rows = memory.takeNeededRows();
+    if (rows.length === 0) return state;
+    this.#live.include({ rows });
+    this.#hasNewInput = true;
+    return this.#live.read();
+  }
+
+  /** Reads the loss file as soon as IC-NB's identity is known. A slow file is used in a later evaluation. */
+  async #restoreLosses(signal: AbortSignal): Promise<void> {
+    const { lossFile } = this.#options;
+    if (lossFile === undefined || this.#identity === undefined) return;
+    if (this.#storedLosses === "unread") {
+      this.#storedLosses = "loading";
+      const loaded = lossFile.load(this.#identity).then((records) => {
+        this.#storedLosses = records;
+      });
+      await waitAtMost(loaded, LOSS_FILE_TIMEOUTS_MS.load, signal);
+    }
+    const records = this.#storedLosses;
+    if (typeof records === "string") return;
+    await runInTimeSlices(this.#incremental.memory.restore(records, performance.now()), signal);
+    this.#storedLosses = "restored";
   }
 
   /** Decides whether the next evaluation includes the deferred changes. */
@@ -293,6 +337,11 @@ export class HealthMonitor {
     if (incremental.isComplete) this.#advanceAnalysisTime(Math.min(probedAt, incremental.currentAt));
     this.#report = { ...this.#buildReport(deployment), deferredSince };
   }
+}
+
+/** Waits until `work` ends, the timeout expires or `signal` is aborted. */
+function waitAtMost(work: Promise<void>, timeout: number, signal = new AbortController().signal) {
+  return interruptibleSleep(timeout, signal, (wake) => void work.then(wake));
 }
 
 /** Runs a computation until it ends or `signal` is aborted, and lets the event loop run between time slices. */

@@ -18,16 +18,13 @@ import {
   rmSync,
   writeFileSync,
 } from "node:fs";
-import { homedir } from "node:os";
-import { dirname, isAbsolute, join } from "node:path";
+import { dirname, join } from "node:path";
 import { CommandError } from "#commands/shared/index";
 import { describeErrno, getErrno } from "#core/util/system-error";
 import { parseToken } from "#daemon/http-token";
 import { identifyProcess } from "#sandbox/process-identity";
+import { getStateDirectory, SERVICE_DIRECTORY } from "./state-directory.ts";
 
-const DIRECTORY_NAME = "ovn-ic-monitor";
-/** The `StateDirectory` of ovn-ic-monitor.service. */
-const SERVICE_DIRECTORY = `/var/lib/${DIRECTORY_NAME}`;
 const TOKEN_FILE_NAME = "token";
 const TOKEN_BYTES = 32;
 const GROUP_OR_OTHER_ACCESS = 0o077;
@@ -46,7 +43,7 @@ export interface GeneratedToken {
 export function loadGeneratedToken(): GeneratedToken {
   let file = "the home directory";
   try {
-    file = join(getUserDirectory(), TOKEN_FILE_NAME);
+    file = join(getStateDirectory(), TOKEN_FILE_NAME);
     if (!existsSync(file)) createTokenFile(file);
     const { text, stats } = readRegularFile(file);
     if (stats.uid !== process.geteuid?.() || (stats.mode & GROUP_OR_OTHER_ACCESS) !== 0)
@@ -83,7 +80,7 @@ export function recordAddress({ file }: GeneratedToken, address: string): () => 
 /** Returns the generated token of the running monitor at `url`, or null if the caller can read no such token. */
 export function findGeneratedToken({ protocol, hostname, port }: URL): string | null {
   if (protocol !== "http:") return null;
-  for (const getDirectory of [getUserDirectory, () => SERVICE_DIRECTORY]) {
+  for (const getDirectory of [getStateDirectory, () => SERVICE_DIRECTORY]) {
     try {
       const directory = getDirectory();
       const record = readRegularFile(getRecordPath(directory, `${hostname}:${port || 80}`));
@@ -95,14 +92,6 @@ export function findGeneratedToken({ protocol, hostname, port }: URL): string | 
     }
   }
   return null;
-}
-
-/** @throws Error if the user has no home directory */
-function getUserDirectory(): string {
-  const { XDG_STATE_HOME = "" } = process.env;
-  const base = isAbsolute(XDG_STATE_HOME) ? XDG_STATE_HOME : join(homedir(), ".local/state");
-  if (!isAbsolute(base)) throw new Error("HOME is not an absolute path");
-  return join(base, DIRECTORY_NAME);
 }
 
 function getRecordPath(directory: string, address: string): string {

@@ -4,6 +4,7 @@ import { vi } from "vitest";
 import type { Mute, MutedDiagnosis } from "#analysis/doctor/index";
 import { DOCTOR_CHECKS, FindingConfirmer } from "#analysis/doctor/index";
 import { IncrementalHealth } from "#analysis/monitoring/incremental-health";
+import type { LossRecords } from "#analysis/monitoring/losses/loss-records";
 import type { MonitorReport } from "#analysis/monitoring/reports/monitor-report";
 import { omitOtherTenants } from "#analysis/status/attribution";
 import { getShownState } from "#analysis/status/status";
@@ -37,9 +38,10 @@ export class Follower {
   mutes: Mute[];
   #deployment: DeploymentState;
 
-  constructor(deployment = buildDeployment(), mutes: Mute[] = []) {
+  constructor(deployment = buildDeployment(), mutes: Mute[] = [], restored?: LossRecords) {
     this.mutes = mutes;
     this.#deployment = deployment;
+    if (restored) runSteps(this.incremental.memory.restore(restored, performance.now()));
     this.advance(0);
   }
 

@@ -4,6 +4,7 @@ import type { DeploymentOptions } from "#commands/icctl/databases/read-deploymen
 import { addDeploymentOptions } from "#commands/icctl/databases/read-deployment";
 import { followMuteFile } from "#commands/icctl/files/mute-file";
 import { DEFAULT_INTERVAL_SECONDS, HealthMonitor } from "#commands/icctl/health/health-monitor";
+import { LossFile } from "#commands/icctl/health/loss-file";
 import { getConnections } from "#commands/shared/databases/connections";
 import { selectDeployment } from "#commands/shared/databases/endpoints";
 import { CommandError, writeEscaped } from "#commands/shared/index";
@@ -14,6 +15,7 @@ import { EXIT_STATUS, runSubcommand } from "#commands/shared/output";
 import { parseSeconds, toTimeoutMs } from "#commands/shared/seconds";
 import { TerminationSignals } from "#commands/shared/termination-signals";
 import { toPrintable } from "#core/util/printable";
+import { parseAddress } from "#daemon/http-server";
 import { setUpV8 } from "#platform/v8-tuning";
 import { createMonitorExporter } from "./metrics.ts";
 import { ResultsApi } from "./results-api.ts";
@@ -51,6 +53,7 @@ async function runMonitor(options: MonitorOptions): Promise<number> {
     ...getConnections(),
     interval: toTimeoutMs(options.interval),
     readMutes: followMuteFile(options.config, log),
+    lossFile: selectLossFile(options.metricsListen),
   });
   const signals = new TerminationSignals();
   try {
@@ -62,6 +65,12 @@ async function runMonitor(options: MonitorOptions): Promise<number> {
     signals.release();
     await monitor.close();
   }
+}
+
+/** With port 0, each start has another address, so no later monitor could identify the file as its own. */
+function selectLossFile(metricsListen: string): LossFile | undefined {
+  const { host, port } = parseAddress(metricsListen);
+  return port === 0 ? undefined : new LossFile(`${host.includes(":") ? `[${host}]` : host}:${port}`, log);
 }
 
 async function serve(

@@ -1,0 +1,120 @@
+// Tests the losses that a monitor reads from its file, and those of a renamed zone.
+
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { decodeLosses, encodeLosses } from "#commands/icctl/health/loss-file-format";
+import type { DeploymentState } from "#deployment/state/deployment-state";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
+import { setZoneOptions } from "#test/harness/analysis/fixture-mutations";
+import { DAY_MS, Follower, omitDatabases, TIMEOUT_MS } from "./follower.ts";
+import { buildTenants, dropTraffic, followLoss, listFaults } from "./two-tenants.ts";
+
+beforeEach(() => void vi.useFakeTimers({ toFake: ["performance", "Date"] }));
+afterEach(() => void vi.useRealTimers());
+
+const listRecords = ({ incremental }: Follower) => incremental.memory.listRecords(performance.now());
+
+async function restart(follower: Follower, deployment: DeploymentState, downtime = 0): Promise<Follower> {
+  const { text } = await encodeLosses(listRecords(follower));
+  vi.advanceTimersByTime(downtime);
+  return new Follower(deployment, follower.mutes, await decodeLosses(text));
+}
+
+test("the first result after a restart has the same finding and start time", async () => {
+  const before = followLoss(dropTraffic(2));
+  const after = await restart(before, buildTenants(dropTraffic(2)), TIMEOUT_MS);
+  const describe = ({ report: { health } }: Follower) => ({
+    findings: health.findings.map(({ id, severity, text, fix }) => ({ id, severity, text, fix })),
+    times: health.lostPaths.map(({ since }) => since),
+  });
+  expect(listFaults(after)).toEqual(["ts2 failed IC0655"]);
+  expect(describe(after)).toEqual(describe(before));
+});
+
+test("a mute applies to a restored loss", async () => {
+  const before = followLoss(dropTraffic(2));
+  const id = before.report.health.findings.find(({ code }) => code === "IC0655")?.id ?? "";
+  before.mutes = [{ code: "IC0655", row: null, until: null, ids: [id] }];
+  const after = await restart(before, buildTenants(dropTraffic(2)));
+  expect(after.losses).toEqual([]);
+  expect(after.report.health.mutedFindings).toMatchObject([{ id }]);
+});
+
+test("a loss ends 24 hours after its start, also if the monitor is stopped at that time", async () => {
+  const [before, lost] = [followLoss(dropTraffic(2)), buildTenants(dropTraffic(2))];
+  const after = await restart(before, lost, DAY_MS / 2);
+  expect(after.losses).toEqual(["IC0655 az1"]);
+  expect((await restart(after, lost, DAY_MS / 2)).advance(TIMEOUT_MS).losses).toEqual([]);
+  expect(after.advance(0).losses).toEqual([]);
+});
+
+test("a policy that gets its narrow match back while the monitor is stopped ends the loss", async () => {
+  const narrow = buildTenants(dropTraffic(2, "tcp.dst == 23"));
+  const before = new Follower(narrow).change(buildTenants(dropTraffic(2))).advance(TIMEOUT_MS);
+  expect(before.losses).toEqual(["IC0655 az1"]);
+  const after = (await restart(before, narrow)).advance(TIMEOUT_MS);
+  expect(after.report.health.lostPaths).toEqual([]);
+  expect(listRecords(after)).toEqual({ baselines: [], losses: [] });
+});
+
+test("a loss is kept if the monitor starts while IC-SB cannot be read", async () => {
+  const [before, lost] = [followLoss(dropTraffic(2)), buildTenants(dropTraffic(2))];
+  const after = await restart(before, omitDatabases(lost, "icSb"));
+  expect(after.advance(TIMEOUT_MS).change(lost).losses).toEqual(["IC0655 az1"]);
+});
+
+test("a path that does not return from a drain is reported after a restart", async () => {
+  const drain = setZoneOptions(1, { "ovn-ic-drained": "true", "ic-route-adv": "false" });
+  const after = await restart(followLoss(drain), buildTenants(drain), 2 * DAY_MS);
+  expect(after.change(buildTenants(dropTraffic(2))).advance(TIMEOUT_MS).losses).toEqual(["IC0655 az1"]);
+});
+
+test("the file stays within its limit, and keeps the most severe loss", async () => {
+  const narrow = dropTraffic(1, "tcp.dst == 23");
+  const follower = new Follower(buildTenants(dropTraffic(2))).change(buildTenants(narrow, dropTraffic(2)));
+  follower.change(buildTenants(narrow)).change(buildTenants(narrow, dropTraffic(2)));
+  const records = listRecords(follower.advance(TIMEOUT_MS));
+  const limit = (await encodeLosses(records)).text.length - 1;
+  const { text, omitted } = await encodeLosses(records, limit);
+  expect(text.length).toBeLessThan(limit);
+  expect(omitted).toBe(2);
+  expect((await decodeLosses(text)).losses).toMatchObject([{ grade: "closed" }, { grade: "closed" }]);
+});
+
+test.each([
+  ["a later version", '"version":1', '"version":2'],
+  ["an unknown grade", '"closed"', '"open"'],
+  ["an invalid time", '"since":"', '"since":"x1y2z'],
+  ["a missing baseline", '"baseline":0', '"baseline":9'],
+  ["a damaged snapshot", '"snapshot":"', '"snapshot":"AAAA'],
+])("a file with %s is rejected", async (_, valid, invalid) => {
+  const { text } = await encodeLosses(listRecords(followLoss(dropTraffic(2))));
+  await expect(decodeLosses(text.replace(valid, invalid))).rejects.toThrow();
+});
+
+const renameNb: FixtureMutation = (fixture) => fixture.set("az1.nb", "NB_Global", "az1", { name: "paris" });
+const renameRow: FixtureMutation = (fixture) =>
+  fixture.set("ic.sb", "Availability_Zone", "az1", { _uuid: "az1", name: "paris" });
+
+test.each([
+  ["at once", []],
+  ["first in NB", [renameNb]],
+  ["first in IC-SB", [renameRow]],
+])("a zone that is renamed %s loses no path, and keeps its loss", (_, firstStep) => {
+  const follower = followLoss(dropTraffic(2));
+  const lost = follower.report.health.lostPaths.map(({ grade, since, transits }) => ({
+    grade,
+    since,
+    transits,
+  }));
+  follower.change(buildTenants(dropTraffic(2), ...firstStep)).advance(1);
+  follower
+    .change(buildTenants(dropTraffic(2), renameNb, renameRow))
+    .advance(TIMEOUT_MS)
+    .advance(TIMEOUT_MS);
+  expect(follower.report.health.lostPaths).toMatchObject(lost);
+  expect(listFaults(follower)).toEqual(["ts2 failed IC0655"]);
+  expect(follower.report.retiredPaths).toBe(0);
+  expect(
+    follower.change(buildTenants(renameNb, renameRow)).advance(TIMEOUT_MS).report.health.lostPaths,
+  ).toEqual([]);
+});
