@@ -173,6 +173,18 @@ test("by default, the Service is internal and keeps a client on one monitor", as
   expect(spec).toMatchObject({ type: "ClusterIP", sessionAffinity: "ClientIP" });
 });
 
+test.each([
+  ["an emptyDir", "", { emptyDir: {} }],
+  ["the given claim", "losses", { persistentVolumeClaim: { claimName: "losses" } }],
+])("the monitor's state directory is in %s", async (_, claim, source) => {
+  const chart = await render({ "monitor.stateClaimName": claim });
+  const { volumes, containers } = chart.get("Deployment", "ovn-ic-monitor").spec.template.spec;
+  const [{ env, volumeMounts }] = containers;
+  const directory = env?.find(({ name }) => name === "XDG_STATE_HOME")?.value;
+  const mount = volumeMounts.find(({ mountPath, readOnly }) => mountPath === directory && !readOnly);
+  expect(volumes).toContainEqual({ name: mount?.name, ...source });
+});
+
 test("the web UI's peers are admitted to the monitors, but not to the controllers", async () => {
   const peer = { ipBlock: { cidr: "192.0.2.0/24" } };
   const prometheus = { namespaceSelector: expect.any(Object) };

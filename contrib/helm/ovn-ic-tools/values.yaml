@@ -70,7 +70,7 @@ controller:
     runAsGroup: 1000
     fsGroup: 1000
     seccompProfile: { type: RuntimeDefault }
-  # The chart's own volumes are named config, pki, run, snapshots and web-ui.
+  # The chart's own volumes are named config, monitor-state, pki, run, snapshots and web-ui.
   extraVolumes: []
   extraVolumeMounts: []
 
@@ -88,6 +88,9 @@ monitor:
   replicas: 2
   # The port for the metrics, the health probes and the web UI.
   port: 9477
+  # An existing PersistentVolumeClaim for the current losses, with ReadWriteMany if the pods can run on several nodes.
+  # With "", the losses survive a restart of the container, but not a replacement of the pod.
+  stateClaimName: ""
   webUi:
     # Enables the web UI. An existing Secret whose key `token` has at least 16 characters.
     tokenSecretName: ""

@@ -19,6 +19,12 @@ spec:
       {{- include "ovn-ic-tools.podMetadata" $component | nindent 6 }}
     spec:
       {{- include "ovn-ic-tools.pod" $component | nindent 6 }}
+        - name: monitor-state
+          {{- with .Values.monitor.stateClaimName }}
+          persistentVolumeClaim: { claimName: {{ quote . }} }
+          {{- else }}
+          emptyDir: {}
+          {{- end }}
         {{- with $webUi.tokenSecretName }}
         - name: web-ui
           secret: { secretName: {{ quote . }}, defaultMode: 0440, items: [{ key: token, path: token }] }
@@ -27,11 +33,13 @@ spec:
         {{- include "ovn-ic-tools.affinity" $component | nindent 8 }}
       containers:
         - {{- include "ovn-ic-tools.container" $component | nindent 10 }}
+            - { name: monitor-state, mountPath: /monitor-state }
             {{- if $webUi.tokenSecretName }}
             - { name: web-ui, mountPath: /web-ui, readOnly: true }
             {{- end }}
           env:
             - {{ include "ovn-ic-tools.podIpVariable" . }}
+            - { name: XDG_STATE_HOME, value: /monitor-state }
           command: [tini, --, ovn-icctl, monitor]
           args:
             - {{ include "ovn-ic-tools.listenOption" $component | quote }}
