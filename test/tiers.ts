@@ -61,6 +61,7 @@ const TOO_SLOW = [
   "test/unit/analysis/monitoring/every-check.test.ts",
   "test/unit/analysis/provider-scaling.test.ts",
   "test/unit/analysis/monitoring/provider-switch.test.ts",
+  "test/unit/analysis/monitoring/restart.test.ts",
   "test/unit/analysis/reachability/every-pair.test.ts",
   "test/unit/analysis/reachability/gateway-moves.test.ts",
   "test/unit/analysis/reachability/traffic-classes.test.ts",
