@@ -8,6 +8,7 @@ import {
   listDeclaredSubnets,
   listReservations,
   listStaticRoutes,
+  networkKey,
 } from "#core/model/index";
 import { isOnPortNetwork } from "#core/model/routing/next-hops";
 import { findTransitSwitchOfRouterPort } from "#core/model/transit/transit-ports";
@@ -42,17 +43,47 @@ export function isDisconnectedGatewayPort({ nbIndexes }: ZoneView, port: Logical
 export function findFormerSwitch(view: ZoneView, port: LogicalRouterPort): string | undefined {
   const router = view.nbIndexes.routerByPort.get(port._uuid);
   if (router === undefined) return undefined;
-  const bindings = view.icSbIndexes.portByRouter.find(router._uuid);
   const names = new Set([
-    ...bindings
-      .filter((binding) => isBindingOfPort(view, binding, port))
-      .map((binding) => binding.transit_switch),
-    ...listReservingSwitches(view, router, port),
-    ...listSwitchesOfLearnedRoutes(view, router, port),
+    ...listRecordedSwitches(view, router, port),
     ...listSwitchesInPortName(view, router, port),
   ]);
   const [only, ...others] = [...names].filter((name) => view.icNbIndexes.transitSwitchByName.has(name));
   return others.length === 0 ? only : undefined;
+}
+
+/**
+ * Lists the switches whose rows refer to a disconnected port. These rows are deleted with their switch, so unlike the
+ * port's name, they cannot lead to a later switch with the same name.
+ */
+export function listRecordedSwitches(
+  view: ZoneView,
+  router: LogicalRouter,
+  port: LogicalRouterPort,
+): string[] {
+  return [
+    ...view.icSbIndexes.portByRouter
+      .find(router._uuid)
+      .filter((binding) => isBindingOfPort(view, binding, port))
+      .map((binding) => binding.transit_switch),
+    ...listReservingSwitches(view, router, port),
+    ...listSwitchesOfLearnedRoutes(view, router, port),
+  ];
+}
+
+/** Checks whether one of `networks` is in a subnet of a port. */
+export function sharesSubnet(port: LogicalRouterPort, networks: readonly string[]): boolean {
+  return port.networks.some((own) => networks.some((other) => networkKey(own) === networkKey(other)));
+}
+
+/** Lists the ports of any transit switch that are in the same subnet as `port`. */
+export function listBindingsInSubnet(
+  { icSb, icNbIndexes }: ZoneView,
+  port: LogicalRouterPort,
+): PortBinding[] {
+  return [...icSb.Port_Binding].filter(
+    ({ address, transit_switch: name }) =>
+      icNbIndexes.transitSwitchByName.has(name) && sharesSubnet(port, address.split(" ").slice(1)),
+  );
 }
 
 /**

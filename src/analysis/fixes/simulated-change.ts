@@ -38,6 +38,8 @@ export type ChangeVerdict = "refuse" | "warn" | "ignore";
 export interface ExcusableFinding {
   readonly id: string;
   readonly text: string;
+  readonly zone?: string | null;
+  readonly rows?: Finding["rows"];
   /** Absent if the finding breaks no path. */
   readonly paths?: { readonly count: number };
 }

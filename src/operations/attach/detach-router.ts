@@ -1,5 +1,7 @@
+import { findFormerSwitch, isDisconnectedGatewayPort } from "#analysis/fixes/former-switches";
 import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import { PreconditionError } from "#core/model/tables/database-edit";
+import type { LogicalRouterPort } from "#core/schema/nb";
 import { is, requireArguments } from "#core/util/arguments";
 import type { Hint } from "#core/util/problem";
 import { describeDeniedReservations, isReservationDenied } from "../ipam/denied-reservations.ts";
@@ -82,20 +84,39 @@ function planSwitchDetach(
   { routerPort }: RouterLink,
 ): [removal: DatabaseEdit<"nb">, release: DatabaseEdit<"icNb">] {
   const { zone, router } = context;
-  const ports = readAttachment(context, ts).ports.map((pair) => pair.router);
-  requirePort(
-    context,
-    ts,
-    routerPort,
-    ports.map(({ name }) => name),
-  );
+  const attachment = readAttachment(context, ts);
+  const ports = attachment.ports.map((pair) => pair.router);
+  const leftover = findLeftoverPort(context, ts, attachment.router.ports, routerPort);
+  if (leftover === undefined)
+    requirePort(
+      context,
+      ts,
+      routerPort,
+      ports.map(({ name }) => name),
+    );
   const kept = ports.flatMap(({ name, networks }) => (name === (routerPort ?? name) ? [] : networks));
   const removal: DatabaseEdit<"nb"> = {
     database: "nb",
     zone,
-    fill: (txn) => removeAttachment(txn, router, ts, routerPort),
+    fill: (txn) => {
+      if (leftover === undefined) removeAttachment(txn, router, ts, routerPort);
+      else txn.mutate("Logical_Router", attachment.router._uuid, "ports", "delete", [leftover._uuid]);
+    },
   };
   return [removal, buildReservationEdit(context, ts, { wanted: [], kept })];
+}
+
+/** Returns the named port of a router if it has lost its connection to the switch `ts`. */
+function findLeftoverPort(
+  { session, zone }: AttachmentContext,
+  ts: string,
+  ownPorts: readonly string[],
+  name: string | undefined,
+): LogicalRouterPort | undefined {
+  const view = session.deployment().loadedZones.get(zone)?.view;
+  const port = view?.nbIndexes.routerPortByName.get(name);
+  if (view === undefined || port === undefined || !ownPorts.includes(port._uuid)) return undefined;
+  return isDisconnectedGatewayPort(view, port) && findFormerSwitch(view, port) === ts ? port : undefined;
 }
 
 function planTransitRouterDetach(

@@ -38,7 +38,7 @@ export function buildTenantFixture(
 }
 
 /** Connects the inner port of a router to a switch, so that paths end there. */
-function addNetwork(fixture: DeploymentFixture, n: 1 | 2, router: string, tenant: number): void {
+export function addNetwork(fixture: DeploymentFixture, n: 1 | 2, router: string, tenant: number): void {
   const [name, routerPort] = [`${router}-net`, `${router}-ls1`];
   const peer = { name, type: "router", addresses: ["router"], options: { "router-port": routerPort } };
   const datapath = {

@@ -1,10 +1,19 @@
 import { defineCheck } from "#analysis/doctor/model/check";
+import { detachOrKeepFixes } from "#analysis/faults/fault-fixes";
 import { attachFix, icNbctlFix, nbctlFix } from "#analysis/fixes/fixes";
-import { findFormerSwitch, listDisconnectedGatewayPorts } from "#analysis/fixes/former-switches";
+import {
+  findFormerSwitch,
+  isDisconnectedGatewayPort,
+  listBindingsInSubnet,
+  listDisconnectedGatewayPorts,
+  listRecordedSwitches,
+  sharesSubnet,
+} from "#analysis/fixes/former-switches";
+import { findCommonOrigin } from "#analysis/fixes/leftover-ports";
 import { nbCommand } from "#analysis/fixes/nb-writes";
+import type { ExcusableFinding, SimulatedChange } from "#analysis/fixes/simulated-change";
 import { createFaultId } from "#core/model/diagnostics/faults";
-import type { ZoneView } from "#core/model/index";
-import { networkKey, routerPortRef } from "#core/model/index";
+import { routerPortRef } from "#core/model/index";
 import type { PortBinding } from "#core/schema/ic-sb";
 import { PORT_ROUTER_KEY } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
@@ -27,6 +36,7 @@ export const zoneWithoutPort = defineCheck({
   severity: "error",
   degrades: "redundancy-lost",
   title: "a router has lost its connection to a transit switch",
+  inChange: { excuse: excuseEarlierLoss },
   *findIn(zone, _planned, deployment) {
     const { name, row, view } = zone;
     const ports = listDisconnectedGatewayPorts(view);
@@ -35,7 +45,11 @@ export const zoneWithoutPort = defineCheck({
     const isZoneAttached = [...view.nb.Logical_Router].some(isAttached);
     const otherZones = [...deployment.loadedZones.values()].filter((other) => other.name !== name);
     const disconnected = otherZones.flatMap((other) =>
-      listDisconnectedGatewayPorts(other.view).map((port) => ({ other, port })),
+      listDisconnectedGatewayPorts(other.view).map((port) => ({
+        other,
+        port,
+        former: findFormerSwitch(other.view, port),
+      })),
     );
     const transitPorts = listZoneTransitPorts(deployment, zone);
     for (const port of ports) {
@@ -45,8 +59,11 @@ export const zoneWithoutPort = defineCheck({
         transitSwitch === undefined
           ? listBindingsInSubnet(view, port)
           : view.icSbIndexes.portBySwitch.find(transitSwitch);
-      const stranded = disconnected.filter(
-        (candidate) => transitSwitch === undefined && sharesSubnet(port, candidate.port.networks),
+      // A recreated switch has no ports, so only the other disconnected ports show which routers it connected.
+      const stranded = disconnected.filter((candidate) =>
+        transitSwitch === undefined
+          ? sharesSubnet(port, candidate.port.networks)
+          : candidate.former === transitSwitch,
       );
       const hasPeer = transitSwitch !== undefined || bindings.length > 0 || stranded.length > 0;
       // If no row links the port to a transit switch or to another port in its subnet, the port may be
@@ -82,14 +99,24 @@ export const zoneWithoutPort = defineCheck({
           (isCutOff ? ", so the router cannot reach other zones" : effect),
         rows: [routerPortRef(port)],
         faults: [createFaultId("no-switch-port", name, port._uuid)],
-        fix: suggestFixes(zone, router, port, transitSwitch),
+        fix: suggestFixes(deployment, zone, router, port, transitSwitch),
       };
     }
   },
 });
 
-function sharesSubnet(port: LogicalRouterPort, networks: readonly string[]): boolean {
-  return port.networks.some((own) => networks.some((other) => networkKey(own) === networkKey(other)));
+/**
+ * Accepts a port that was already disconnected, unless the change removes a port. Each zone is repaired with its own
+ * command, and the first repair can reveal what the other zones have lost.
+ */
+function excuseEarlierLoss(
+  { zone = null, rows = [] }: ExcusableFinding,
+  { unchanged, diff }: SimulatedChange,
+): "warn" | null {
+  const view = unchanged.loadedZones.get(zone)?.view;
+  const port = view?.nb.Logical_Router_Port.get(rows[0]?.uuid);
+  const wasLost = view !== undefined && port !== undefined && isDisconnectedGatewayPort(view, port);
+  return wasLost && ![...diff.removed.values()].some(({ kind }) => kind === "port") ? "warn" : null;
 }
 
 function listRouterTransits(deployment: DeploymentState, { name }: LoadedZone, uuid = ""): string[] {
@@ -111,19 +138,13 @@ function listBindingTransits(deployment: DeploymentState, binding: PortBinding):
     .map((other) => other.transit_switch);
 }
 
-/** Lists the ports of any transit switch that are in the same subnet as `port`. */
-function listBindingsInSubnet({ icSb, icNbIndexes }: ZoneView, port: LogicalRouterPort): PortBinding[] {
-  return [...icSb.Port_Binding].filter(
-    ({ address, transit_switch: name }) =>
-      icNbIndexes.transitSwitchByName.has(name) && sharesSubnet(port, address.split(" ").slice(1)),
-  );
-}
-
 /**
  * Builds the commands that reattach a port. An unknown switch is a placeholder. It may have been deleted, so the
- * operator must either recreate it or finish the removal.
+ * operator must either recreate it or finish the removal. If only its name links the port to a switch that has other
+ * ports, another tenant may have reused the name.
  */
 function suggestFixes(
+  deployment: DeploymentState,
   zone: LoadedZone,
   router: LogicalRouter,
   port: LogicalRouterPort,
@@ -131,7 +152,12 @@ function suggestFixes(
 ): Fix[] {
   const condition = "the router should be attached to this transit switch";
   const attach = { ...attachFix(zone, router, port, formerSwitch ?? "SWITCH"), condition };
-  if (formerSwitch !== undefined) return [attach];
+  if (formerSwitch !== undefined) {
+    const isSameTenant =
+      listRecordedSwitches(zone.view, router, port).includes(formerSwitch) ||
+      findCommonOrigin(deployment, zone.view, port, formerSwitch) !== undefined;
+    return isSameTenant ? [attach] : detachOrKeepFixes(zone, router, port, formerSwitch);
+  }
   const placeholders = ["SWITCH"];
   const create = icNbctlFix("--may-exist", "ts-add", "SWITCH");
   return [
