@@ -4,7 +4,7 @@ import { isFaultOfKind } from "#core/model/diagnostics/faults";
 import { splitEnd } from "#core/model/transit/assertions";
 import { selectDistinct } from "#core/util/group-by";
 import { hasTransit } from "#deployment/domains/domain-rows";
-import type { RoutingDomain } from "#deployment/domains/routing-domains";
+import type { RouterMember, RoutingDomain, RoutingDomainMember } from "#deployment/domains/routing-domains";
 import { findRoutingDomain } from "#deployment/domains/routing-domains";
 import { listRowDomains, listRowMembers } from "#deployment/domains/row-domains";
 import type { TagTenant } from "#deployment/domains/tag-tenants";
@@ -13,6 +13,7 @@ import { findRowPortName, listRowTenantPorts } from "#deployment/domains/tenant-
 import {
   hasSeparateRouters,
   hasTenants,
+  listLinkedRouters,
   listNearestTransits,
   listTransits,
   preferPrivate,
@@ -33,6 +34,8 @@ import type { PathGroup } from "../paths/paths.ts";
 import { countByVerdict } from "../paths/summary.ts";
 import { analyzeReachability, countAssertions, evaluateAssertions } from "../reachability/index.ts";
 import { listObservedFaults, listObservedTunnels } from "../trace/index.ts";
+import type { LostPort } from "./lost-ports.ts";
+import { findLostPort, isLocated, isWithdrawal, listDisconnectedPorts } from "./lost-ports.ts";
 
 /** A finding, with the routing domains that its rows belong to, and the zone that can repair it. */
 export interface AttributedFinding extends Pick<DoctorFinding, "zone" | "suspectZones"> {
@@ -42,6 +45,10 @@ export interface AttributedFinding extends Pick<DoctorFinding, "zone" | "suspect
   readonly transits: readonly string[];
   /** The tenants by tag that the finding counts against. It does not count against the other tenants of their switch. */
   readonly tenants: readonly TagTenant[];
+  /** The port whose loss the finding reports, or is an effect of. */
+  readonly lostPort: LostPort | undefined;
+  /** The router that the finding counts against, as ZONE/ROUTER, if it concerns none of the router's remaining switches. */
+  readonly detachedRouter: string | undefined;
   /** False if the finding counts against `zone`. */
   readonly isTenantFault: boolean;
   /** The transit datapaths that use the failed tunnel or gateway, whether or not their paths are known to be broken. */
@@ -69,7 +76,11 @@ export function attributeFindings(
     const { root, outage } = findCause(finding);
     const isOwnShared = isSharedFault(deployment, finding);
     const isCauseShared = outage !== undefined || (root !== finding && isSharedFault(deployment, root));
-    const transits = listFindingTransits(deployment, finding);
+    const lostPort =
+      isOwnShared || isCauseShared
+        ? undefined
+        : (findLostPort(deployment, finding) ?? findLostPort(deployment, root));
+    const transits = listFindingTransits(deployment, finding, lostPort);
     const { zone, suspectZones } = isCauseShared && !isOwnShared ? root : finding;
     const domains = listFindingDomains(deployment, finding);
     const dependents = listDependents(deployment, finding);
@@ -80,18 +91,39 @@ export function attributeFindings(
       finding,
       domains,
       transits,
-      tenants: transits.flatMap((transit) => listFindingTenants(deployment, finding, transit)),
+      tenants: transits.flatMap((transit) => listFindingTenants(deployment, finding, transit, lostPort)),
+      lostPort,
+      detachedRouter: nameDetachedRouter(deployment, finding, transits, lostPort),
       isTenantFault: hasSeveralTenants && !isOwnShared && !isCauseShared,
-      zone,
+      // A fault of the IC databases would put the router's other switches in doubt.
+      zone: zone ?? (lostPort?.hasOtherTransits ? lostPort.router.zone : null),
       ...(suspectZones && { suspectZones }),
-      isConfined: hasSeveralTenants && (dependents !== null || isOfRows),
+      isConfined: isLocated(lostPort) || (hasSeveralTenants && (dependents !== null || isOfRows)),
       dependents: dependents ?? [],
     };
   });
 }
 
-function isWithdrawal({ faults = [] }: DoctorFinding): boolean {
-  return faults.some((id) => isFaultOfKind(id, "port-withdrawn"));
+/** Names a router that still has other switches, if none of the switches that its finding counts against exists. */
+function nameDetachedRouter(
+  deployment: DeploymentState,
+  { rows }: DoctorFinding,
+  transits: readonly string[],
+  lostPort: LostPort | undefined,
+): string | undefined {
+  const { transitSwitchByName, transitRouterByName } = deployment.ic.icNbIndexes;
+  if (transits.some((name) => transitSwitchByName.has(name) || transitRouterByName.has(name)))
+    return undefined;
+  const members = lostPort ? [lostPort.router] : rows.flatMap((row) => listRowMembers(deployment, row));
+  const router = members.find(isRouter);
+  const near = router === undefined ? [] : listNearestTransits(deployment, router);
+  if (router === undefined || near.every((name) => transits.includes(name))) return undefined;
+  const { zone, uuid } = router;
+  return `${zone}/${deployment.loadedZones.get(zone)?.view.nb.Logical_Router.get(uuid)?.name || uuid}`;
+}
+
+function isRouter(member: RoutingDomainMember): member is RouterMember {
+  return member.kind === "router";
 }
 
 const SHARED_FAULT_KINDS = ["behind", "gateway-not-working", "cut-off"] as const;
@@ -111,13 +143,19 @@ function isSharedFault(deployment: DeploymentState, finding: DoctorFinding): boo
 /**
  * Lists the transit switches and routers that a finding counts against.
  *
+ * - For a lost port, this is only the switch that the port has left. The router's other switches still work.
  * - For a port on the wrong switch, this is only the switch that the port was meant for, because the tenant
  *   of its current switch still works.
  * - Otherwise, the list has those that the finding's paths and rows name.
  * - A row of a router adds the router's own transit switches and routers, unless one of them is already
- *   named.
+ *   named. Lost paths add none, because they name the switches that the router had when they worked.
  */
-function listFindingTransits(deployment: DeploymentState, { zone, rows, paths }: DoctorFinding): string[] {
+function listFindingTransits(
+  deployment: DeploymentState,
+  { zone, rows, paths, grade }: DoctorFinding,
+  lostPort: LostPort | undefined,
+): string[] {
+  if (lostPort?.transit !== undefined) return [lostPort.transit];
   const view = deployment.loadedZones.get(zone)?.view;
   const intended = rows.flatMap(({ uuid }) => {
     const port = view?.nb.Logical_Router_Port.get(uuid);
@@ -129,6 +167,7 @@ function listFindingTransits(deployment: DeploymentState, { zone, rows, paths }:
     ...(paths?.transits ?? []),
     ...members.flatMap((member) => (member.kind === "router" ? [] : member.name)),
   ]);
+  if (lostPort?.hasOtherTransits || (grade !== undefined && named.size > 0)) return [...named];
   const implied = members.flatMap((member) => {
     const near = member.kind === "router" ? listNearestTransits(deployment, member) : [];
     return near.some((name) => named.has(name)) ? [] : preferPrivate(deployment, near);
@@ -162,8 +201,10 @@ function listFindingTenants(
   deployment: DeploymentState,
   { rows }: DoctorFinding,
   transit: string,
+  lostPort: LostPort | undefined,
 ): TagTenant[] {
   if (findTagTenants(deployment, transit) === null) return [];
+  if (lostPort?.transit === transit) return [{ transit, tag: lostPort.tag }];
   const ports = rows
     .flatMap((row) => listRowTenantPorts(deployment, row))
     .filter((port) => port.transit === transit);
@@ -173,16 +214,49 @@ function listFindingTenants(
   return Array.from(tags, (tag) => ({ transit, tag }));
 }
 
-/** Returns a test for the transit datapaths that `--switch` and `--router` select among the tenants of a domain. */
+/**
+ * Returns a test for the transit datapaths that `--switch` and `--router` select among the tenants of a domain. A
+ * switch that has lost a port is selected with the port's router, but not with the other switches of its domain.
+ */
 function createSelectionTest(deployment: DeploymentState): (transit: string) => boolean {
   const selector = deployment.scope?.selector;
   if (selector === undefined) return () => true;
+  const lostPorts = listDisconnectedPorts(deployment);
   const selected = listSelectedMembers(deployment, selector).flatMap((member) => {
     const domain = findRoutingDomain(deployment, member);
-    if (domain !== null && !hasSeparateRouters(deployment, domain)) return listTransits(domain);
-    return member.kind === "router" ? listNearestTransits(deployment, member) : member.name;
+    const whole = domain !== null && !hasSeparateRouters(deployment, domain) ? listTransits(domain) : null;
+    if (member.kind !== "router")
+      return [
+        member.name,
+        ...(whole ?? []).filter((name) => !lostPorts.some(({ transit }) => transit === name)),
+      ];
+    const left = lostPorts.filter(({ router }) => areLinked(deployment, member, router));
+    return [
+      ...(whole ?? listNearestTransits(deployment, member)),
+      ...left.flatMap(({ transit }) => transit ?? []),
+    ];
   });
   return (transit) => selected.includes(transit);
+}
+
+function areLinked(deployment: DeploymentState, a: RouterMember, b: RouterMember): boolean {
+  return listLinkedRouters(deployment, a).some(({ zone, uuid }) => zone === b.zone && uuid === b.uuid);
+}
+
+/**
+ * Checks whether a finding that counts against no switch may concern a selected switch or router. A router that has
+ * lost its only switch may belong to the selected tenant, unless that tenant only reuses the name. For a router with
+ * other switches, the selected switch must use the subnet of the lost port.
+ */
+function mayConcern(
+  deployment: DeploymentState,
+  member: RoutingDomainMember,
+  { finding, domains, lostPort }: AttributedFinding,
+): boolean {
+  const domain = findRoutingDomain(deployment, member);
+  const isInDomain = domains.some((own) => own === domain);
+  if (isRouter(member) || !lostPort?.hasOtherTransits) return isInDomain || !isWithdrawal(finding);
+  return lostPort.candidates.includes(member.name);
 }
 
 /** Runs the checks, and applies `omitOtherTenants` to their report. */
@@ -213,15 +287,14 @@ export function omitOtherTenants(
     return own.length === 0 || own.some((tenant) => !selection?.excludesTenant(tenant));
   };
   const { selector } = deployment.scope;
-  // A router that has lost its switch may belong to the selected tenant, unless that tenant only reuses the name.
-  const mayBeSelected = ({ finding, domains }: AttributedFinding) =>
-    !isWithdrawal(finding) ||
-    listSelectedMembers(deployment, selector).some((member) =>
-      domains.some((domain) => domain === findRoutingDomain(deployment, member)),
-    );
+  const mayBeSelected = (own: AttributedFinding) => {
+    if (own.lostPort === undefined && !isWithdrawal(own.finding)) return true;
+    const members = listSelectedMembers(deployment, selector);
+    return members.length === 0 || members.some((member) => mayConcern(deployment, member, own));
+  };
   const isShown = (own: AttributedFinding) =>
-    !own.isTenantFault ||
-    (own.transits.length === 0 && mayBeSelected(own)) ||
+    (!own.isTenantFault && !isLocated(own.lostPort)) ||
+    ((own.transits.length === 0 || own.detachedRouter !== undefined) && mayBeSelected(own)) ||
     own.transits.some((name) => isSelected(name) && isOfSelectedTag(name, own.tenants));
   const attributed = attributeFindings(deployment, report.findings);
   const findings = attributed.filter(isShown).map(({ finding }) => finding);

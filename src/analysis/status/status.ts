@@ -152,7 +152,7 @@ export interface DeploymentStatus {
   readonly ic: IcStatus;
   /** All transit switches and transit routers. A switch is followed by the tenants that route tags define on it. */
   readonly transits: readonly TenantStatus[];
-  /** The routers that have a fault of their own, and no connection to a transit switch or transit router. */
+  /** The routers that have a fault of their own, and no connection to the transit switch that the fault concerns. */
   readonly detachedRouters: readonly TenantStatus[];
   /**
    * The number of paths between all zones with each verdict; null if the paths could not be evaluated. A path that a
@@ -342,6 +342,13 @@ export function deriveStatus(
       return [{ kind, name, ...deriveTenantHealth(deployment, findings, ownGaps, shared) }, ...ofTags];
     });
   });
+  const byRouter = groupByKeys(attributed, ({ detachedRouter }) =>
+    detachedRouter === undefined ? [] : [detachedRouter],
+  );
+  for (const [name, own] of byRouter) {
+    const shared = { zones, ic: icHealth, used: [], outages: [] };
+    tenants.push({ kind: "router", name, ...deriveTenantHealth(deployment, own, [], shared) });
+  }
   const impact = describeIcOutage(deployment);
   const waitingPaths = countWaitingPaths(findings, paths, losses);
   return {
@@ -415,16 +422,24 @@ export interface FaultOwner {
 }
 
 /** @internal Returns the owner of a finding. A tenant with several transit switches is named by the first one. */
-export function getFaultOwner(
-  { zones }: DeploymentState,
-  { finding: { id }, isTenantFault, zone, suspectZones, tenants, transits, domains }: AttributedFinding,
-): FaultOwner {
+export function getFaultOwner({ zones }: DeploymentState, fault: AttributedFinding): FaultOwner {
+  const {
+    finding: { id },
+    isTenantFault,
+    zone,
+    suspectZones,
+    tenants,
+    transits,
+    domains,
+    detachedRouter,
+  } = fault;
   if (!isTenantFault && suspectZones) return { id, kind: "zone", name: suspectZones.join() };
   if (!isTenantFault)
     return zone !== null && zones.has(zone) ? { id, kind: "zone", name: zone } : { id, kind: "ic", name: "" };
   const [name = ""] = [
     ...tenants.map(formatTenant),
     ...transits,
+    ...(detachedRouter === undefined ? [] : [detachedRouter]),
     ...domains.flatMap(listTenants).map((tenant) => tenant.name),
   ];
   return { id, kind: "tenant", name };

@@ -487,13 +487,27 @@ export class RowCollector {
   /**
    * Adds the transit switches to which a disconnected router port may have belonged. A switch qualifies if
    * the port is named after it, as `lrp-lr1-ts1` is after ts1, or if the router has an address reservation on
-   * it.
+   * it. Unless a gateway port is named after a switch, the only switch that uses its subnet qualifies too.
    */
   #addFormerTransits(zone: ScopedZone, router: LogicalRouter, port: LogicalRouterPort): void {
     const implied = listImpliedSwitchNames(port.name, [router.name, zone.name]);
     const owner = `${zone.name}/${router.name}`;
-    for (const { name, external_ids } of this.icNb.listAll("Transit_Switch"))
-      if (implied.includes(name) || [...external_ids.values()].includes(owner)) this.#addTransit(name);
+    const linked = this.icNb
+      .listAll("Transit_Switch")
+      .filter(
+        ({ name, external_ids }) => implied.includes(name) || [...external_ids.values()].includes(owner),
+      );
+    for (const { name } of linked) this.#addTransit(name);
+    if (linked.some(({ name }) => implied.includes(name)) || !hasGatewayChassis(port)) return;
+    const isInSubnet = (key: string) => {
+      const address = parseAddress(key);
+      return address !== null && isOnPortNetwork(port, address);
+    };
+    const bindings = this.icSb
+      .listAll("Port_Binding")
+      .filter(({ address }) => hostKeys([address]).some(isInSubnet));
+    const [only, ...others] = new Set(bindings.map((binding) => binding.transit_switch));
+    if (only !== undefined && others.length === 0) this.#addTransit(only);
   }
 
   /** Adds the routers and switches that have a port which refers to a router port. */

@@ -229,17 +229,20 @@ export class DeploymentFixture {
 
   /** Adds rows, and appends them to a column of their parent. A row without a name gets one, such as `lr1-nat0`. */
   append(database: DatabaseId, parent: ParentColumn, table: string, ...rows: readonly Row[]): this {
-    const [parentTable, name, column] = parent;
+    const [, name, column] = parent;
     for (const row of rows) {
-      const parentRow = this.#rows(database, parentTable).find((other) => getRowName(other) === name);
-      const members = [parentRow?.[column] ?? []].flat();
       let index = 0;
       while (this.has(database, table, `${name}-${column}${index}`)) index++;
       const _uuid = getRowName(row) || `${name}-${column}${index}`;
-      this.add(database, table, { ...row, _uuid });
-      this.set(database, parentTable, name, { [column]: [...members, _uuid] });
+      this.add(database, table, { ...row, _uuid }).link(database, parent, _uuid);
     }
     return this;
+  }
+
+  /** Appends an existing row to a column of its parent. */
+  link(database: DatabaseId, [table, name, column]: ParentColumn, member: unknown): this {
+    const parent = this.#rows(database, table).find((row) => getRowName(row) === name);
+    return this.set(database, table, name, { [column]: [...[parent?.[column] ?? []].flat(), member] });
   }
 
   /** Checks whether a table has a row with the given name. */

@@ -51,12 +51,11 @@ export function buildMonitorDiagnosis(
   );
   if (selector !== null)
     findings = attributeFindings(whole.withOptionalIc(), findings)
-      .filter(({ finding, isTenantFault, transits }) => {
+      .filter(({ finding, isTenantFault, transits, lostPort, detachedRouter }) => {
         if (!isTenantFault || isInScope(transits)) return true;
         // A detached router has no transit switch by which it could be selected.
-        return (
-          transits.length === 0 && finding.rows.some((row) => listRowDomains(deployment, row).length > 0)
-        );
+        const isDetached = transits.length === 0 || lostPort !== undefined || detachedRouter !== undefined;
+        return isDetached && finding.rows.some((row) => listRowDomains(deployment, row).length > 0);
       })
       .filter(({ finding }) => !otherFaults.some(({ id }) => finding.faults?.includes(id)))
       .filter(({ zone }) => deployment.zones.get(zone)?.kind !== "ignored")
