@@ -16,9 +16,8 @@ import {
   TRANSIT_SWITCH_KEY,
   WITHDRAWN_KEY,
 } from "#core/schema/keys/index";
-import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
+import type { LogicalRouterPort } from "#core/schema/nb";
 import type { Fix } from "#core/util/problem";
-import { suggestArgv } from "#core/util/suggested-commands";
 import type { LoadedZone } from "#deployment/state/deployment-state";
 import { assignFirstGatewayFix } from "../fixes/automatic-fixes.ts";
 import {
@@ -26,6 +25,7 @@ import {
   attachFix,
   chassisSettingFix,
   denyRouteFixes,
+  detachFix,
   icNbctlFix,
   nbctlFix,
   recoverChassisFixes,
@@ -136,40 +136,23 @@ export function resolveWithdrawalFixes(zone: LoadedZone, { uuid, name }: RowRef)
   if (port === undefined || transit === undefined) return [];
   const routerPort = findPeerRouterPort(zone.view, port);
   const router = nbIndexes.routerByPort.get(routerPort?._uuid);
+  const subject = router === undefined ? "the port" : `router ${router.name}`;
+  const addConditions = (remove: Fix, keep: Fix) => [
+    addCondition(remove, `${subject} belongs only to the deleted switch`),
+    addCondition(keep, `instead ${subject} is meant to reach the other ports of the new ${transit}`),
+  ];
   if (router === undefined || routerPort === undefined)
-    return addReuseConditions(
-      "the port",
-      transit,
+    return addConditions(
       nbctlFix(zone.name, [nbCommand("lsp-del", [name])]),
       nbctlFix(zone.name, [
         changeElement("remove", "Logical_Switch_Port", name, "external_ids", WITHDRAWN_KEY.name),
         nbCommand("lsp-set-enabled", [name, "enabled"]),
       ]),
     );
-  return detachOrKeepFixes(zone, router, routerPort, transit);
-}
-
-/** Offers to detach a router from a switch whose name may have been reused, or to keep it there. */
-export function detachOrKeepFixes(
-  zone: LoadedZone,
-  router: LogicalRouter,
-  port: LogicalRouterPort,
-  transit: string,
-): Fix[] {
-  const target = `${zone.name}/${uniqueNameOrUuid(router, zone.view.nb.Logical_Router)}`;
-  return addReuseConditions(
-    `router ${router.name}`,
-    transit,
-    { zone: zone.name, argv: suggestArgv("detach", "--yes", "--router-port", port.name, target, transit) },
-    attachFix(zone, router, port, transit),
+  return addConditions(
+    detachFix(zone, router, routerPort, transit),
+    attachFix(zone, router, routerPort, transit),
   );
-}
-
-function addReuseConditions(subject: string, transit: string, remove: Fix, keep: Fix): Fix[] {
-  return [
-    addCondition(remove, `${subject} belongs only to the deleted switch`),
-    addCondition(keep, `instead ${subject} is meant to reach the other ports of the new ${transit}`),
-  ];
 }
 
 /**

@@ -288,6 +288,17 @@ export function attachFix(
   return { zone, argv: suggestArgv("attach", "--yes", ...options, `${zone}/${record}`, transitSwitch) };
 }
 
+/** Builds the command that deletes one port of a router on a transit switch. */
+export function detachFix(
+  { name: zone, view }: FaultZone,
+  router: LogicalRouter,
+  port: LogicalRouterPort,
+  transitSwitch: string,
+): Fix {
+  const target = `${zone}/${uniqueNameOrUuid(router, view.nb.Logical_Router)}`;
+  return { zone, argv: suggestArgv("detach", "--yes", "--router-port", port.name, target, transitSwitch) };
+}
+
 const SCHEMA_FILES: Readonly<Record<DatabaseName, string>> = {
   nb: "ovn-nb.ovsschema",
   sb: "ovn-sb.ovsschema",

@@ -119,7 +119,7 @@ test("if the new switch has a new port, the router can be detached, and keeping 
   const deployment = await createRecreated(lose(1), lose(2));
   await attach(deployment, getLink(1));
   await attach(deployment, { zone: "az2", router: "new", transit: "ts1", addresses: ["169.254.100.9/24"] });
-  expect(listFixes(deployment, 2)).toEqual(["detach", "attach"]);
+  expect(listFixes(deployment, 2)).toEqual(["attach", "detach"]);
   await expect(attach(deployment, getLink(2))).rejects.toMatchObject(REFUSED_JOIN);
   const { errors } = await deployment.run((session, options) => detachRouter(session, getLink(2), options));
   expect(errors).toEqual([]);

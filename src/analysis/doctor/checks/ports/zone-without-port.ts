@@ -1,6 +1,5 @@
 import { defineCheck } from "#analysis/doctor/model/check";
-import { detachOrKeepFixes } from "#analysis/faults/fault-fixes";
-import { attachFix, icNbctlFix, nbctlFix } from "#analysis/fixes/fixes";
+import { attachFix, detachFix, icNbctlFix, nbctlFix } from "#analysis/fixes/fixes";
 import {
   findFormerSwitch,
   isDisconnectedGatewayPort,
@@ -156,7 +155,14 @@ function suggestFixes(
     const isSameTenant =
       listRecordedSwitches(zone.view, router, port).includes(formerSwitch) ||
       findCommonOrigin(deployment, zone.view, port, formerSwitch) !== undefined;
-    return isSameTenant ? [attach] : detachOrKeepFixes(zone, router, port, formerSwitch);
+    if (isSameTenant) return [attach];
+    return [
+      { ...attach, condition: `router ${router.name} is meant to reach the other ports of ${formerSwitch}` },
+      {
+        ...detachFix(zone, router, port, formerSwitch),
+        condition: `instead router ${router.name} belongs only to a deleted switch with that name`,
+      },
+    ];
   }
   const placeholders = ["SWITCH"];
   const create = icNbctlFix("--may-exist", "ts-add", "SWITCH");
