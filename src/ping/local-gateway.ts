@@ -11,6 +11,7 @@ import { getOvsRunDirectory } from "#core/util/default-remotes";
 import { ProblemError } from "#core/util/problem";
 import { suggestCommand } from "#core/util/suggested-commands";
 import { getTunnelPort } from "#deployment/gateways/tunnels";
+import { CHASSIS_NAME_HINT, readSystemIdOverride } from "./chassis-name.ts";
 
 const STRING = { type: "string" } as const;
 const STRING_MAP = { type: { key: "string", value: "string", min: 0, max: "unlimited" } } as const;
@@ -41,7 +42,7 @@ export const VSWITCH_SCHEMA = {
 type VswitchRow<T extends TableName<typeof VSWITCH_SCHEMA>> = Row<typeof VSWITCH_SCHEMA, T>;
 
 const rootIds = defineColumn<VswitchRow<"Open_vSwitch">, "external_ids">("external_ids");
-/** The name of this host's chassis. */
+/** The name of this host's chassis, unless it is overridden. */
 const SYSTEM_ID_KEY = rootIds.string("system-id");
 
 const portIds = defineColumn<VswitchRow<"Port">, "external_ids">("external_ids");
@@ -89,6 +90,8 @@ export interface TunnelPort {
 export interface LocalGateway {
   /** The chassis name. */
   readonly name: string;
+  /** Set if `name` comes from the caller or from the file `system-id-override`, instead of Open vSwitch. */
+  readonly nameOverride?: string | undefined;
   readonly bridge: string;
   /** The SB that ovn-controller uses. */
   readonly sb: DatabaseEndpoint;
@@ -104,12 +107,14 @@ export interface LocalGateway {
 /**
  * Reads the Open vSwitch database in `$OVS_RUNDIR`.
  *
+ * @param chassis the chassis name; default: that in the file `system-id-override`, or else `external_ids:system-id`
  * @throws ProblemError if the database is unreadable or this host is not an interconnection gateway
  */
-export async function readLocalGateway(timeout: number): Promise<LocalGateway> {
+export async function readLocalGateway(timeout: number, chassis?: string): Promise<LocalGateway> {
+  const nameOverride = chassis ?? readSystemIdOverride(process.env);
   const client = openVswitchDatabase(false);
   try {
-    return resolveLocalGateway(await replicateVswitch(client).synced({ timeout }));
+    return resolveLocalGateway(await replicateVswitch(client).synced({ timeout }), nameOverride);
   } catch (error) {
     if (!(error instanceof OvsdbError)) throw error;
     const hint = /permission denied/i.test(error.message)
@@ -148,10 +153,13 @@ export function replicateVswitch(client: OvsdbClient<typeof VSWITCH_SCHEMA>): Re
  *
  * @throws ProblemError if this host is not an interconnection gateway
  */
-export function resolveLocalGateway(vswitch: Replica<typeof VSWITCH_SCHEMA>): LocalGateway {
+export function resolveLocalGateway(
+  vswitch: Replica<typeof VSWITCH_SCHEMA>,
+  nameOverride: string | undefined,
+): LocalGateway {
   const [root] = vswitch.table("Open_vSwitch");
   const [ssl] = vswitch.table("SSL");
-  const name = SYSTEM_ID_KEY.get(root) ?? "";
+  const name = nameOverride ?? SYSTEM_ID_KEY.get(root) ?? "";
   // A key that ends with the chassis name overrides the plain key (ovn-controller(8)).
   const getSetting = (key: string) => {
     const chassisKey = `${key}-${name}`;
@@ -177,6 +185,7 @@ export function resolveLocalGateway(vswitch: Replica<typeof VSWITCH_SCHEMA>): Lo
   const hasFlowBasedTunnels = getSetting("ovn-enable-flow-based-tunnels").toLowerCase() === "true";
   return {
     name,
+    nameOverride,
     bridge,
     sb: { remotes: getSetting("ovn-remote"), tls },
     tunnels,
@@ -227,7 +236,10 @@ function createNotGatewayError(reason: string): ProblemError {
     `this host is not an interconnection gateway: external_ids:${reason} in Open vSwitch`,
     {
       code: "failed-precondition",
-      hints: [`run this command on a host that \`${suggestCommand("gateway", "list")}\` shows`],
+      hints: [
+        `run this command on a host that \`${suggestCommand("gateway", "list")}\` shows`,
+        CHASSIS_NAME_HINT,
+      ],
     },
   );
 }

@@ -37,6 +37,8 @@ export interface PingReporter {
 export interface GatewayPingOptions {
   /** The time limit for each response of a database server or ovs-vswitchd, in milliseconds. */
   readonly timeout: number;
+  /** The name of this host's chassis. Default: that in the file `system-id-override`, or else `external_ids:system-id`. */
+  readonly chassis?: string | undefined;
   /** The remote zones to test. Default: all. */
   readonly zones?: readonly string[] | undefined;
   /** Measures the MTU of each path. Default: only if a packet of the size of `gateway_mtu` gets no reply. */
@@ -64,7 +66,7 @@ export async function pingRemoteGateways(
   options: GatewayPingOptions,
 ): Promise<PingReport> {
   const { timeout, testsMtu = false, signal = new AbortController().signal, reporter } = options;
-  const gateway = await readLocalGateway(timeout);
+  const gateway = await readLocalGateway(timeout, options.chassis);
   const { targets, untestedZones, hypervisorSessions } = await withPool(options, (pool) =>
     selectTargets(pool, icSb, gateway, options),
   );

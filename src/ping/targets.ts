@@ -8,6 +8,7 @@ import { DATAPATH_TRANSIT_SWITCH_KEY, DISTRIBUTED_PORT_OPTION, PEER_OPTION } fro
 import type { PortBinding } from "#core/schema/sb";
 import { groupByKeys } from "#core/util/group-by";
 import { ProblemError } from "#core/util/problem";
+import { CHASSIS_NAME_HINT } from "./chassis-name.ts";
 import type { LocalGateway } from "./local-gateway.ts";
 
 /** A transit port that is active on this gateway. */
@@ -118,7 +119,7 @@ export function findPingTargets(
   if (self === undefined)
     throw new ProblemError(`chassis ${gateway.name} is not registered in the zone's SB`, {
       code: "unknown-gateway",
-      hints: ["check that ovn-controller is running on this host"],
+      hints: ["check that ovn-controller is running on this host", CHASSIS_NAME_HINT],
     });
   const ports = [...sb.table("Port_Binding")].sort((a, b) =>
     a.logical_port.localeCompare(b.logical_port, "en"),

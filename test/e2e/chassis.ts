@@ -67,9 +67,9 @@ export class Chassis {
   }
 
   /** Starts ovn-controller. The zone must be running. */
-  startController(): void {
+  startController(variables: NodeJS.ProcessEnv = {}): void {
     const controller = locateProgram(this.#options.installation, "usr/bin", "ovn-controller");
-    this.#daemon("ovn-controller", [...controller, `unix:${this.#socket}`, "--pidfile"]);
+    this.#daemon("ovn-controller", [...controller, `unix:${this.#socket}`, "--pidfile"], variables);
   }
 
   /**
@@ -154,9 +154,9 @@ export class Chassis {
     return join(this.#directory, "db.sock");
   }
 
-  #daemon(name: string, command: readonly string[]): void {
+  #daemon(name: string, command: readonly string[], variables: NodeJS.ProcessEnv = {}): void {
     const log = join(this.#directory, `${name}.log`);
-    const { env } = this;
+    const env = { ...this.env, ...variables };
     this.#daemons.push(
       new ChildDaemon(this.namespace.inside([...command, "-vconsole:warn", "-vsyslog:off"]), log, { env }),
     );

@@ -51,6 +51,11 @@ export function getRunDirectory(environment: Environment): string {
   return environment.OVN_RUNDIR ?? `${getInstallPrefix()}/var/run/ovn`;
 }
 
+/** Returns OVN's configuration directory: OVN_SYSCONFDIR, or else /etc under the install prefix. */
+export function getSysconfDirectory(environment: Environment): string {
+  return environment.OVN_SYSCONFDIR || `${getInstallPrefix()}/etc`;
+}
+
 /** Returns the run directory of Open vSwitch: OVS_RUNDIR, or else /var/run/openvswitch under the install prefix. */
 export function getOvsRunDirectory(environment: Environment): string {
   return environment.OVS_RUNDIR || `${getInstallPrefix("openvswitch")}/var/run/openvswitch`;

@@ -48,10 +48,12 @@ export class GatewayReplicas {
   readonly #clients;
   readonly #replicas;
   readonly #hypervisors: Hypervisors;
+  readonly #nameOverride: string | undefined;
   #sbRemotes: string;
   #view: GatewayView | null = null;
 
-  constructor({ name, sb }: LocalGateway, options: GatewayReplicaOptions) {
+  constructor({ name, nameOverride, sb }: LocalGateway, options: GatewayReplicaOptions) {
+    this.#nameOverride = nameOverride;
     this.#pool = new ConnectionPool({ ...options, timeout: DEFAULT_TIMEOUT_MS });
     const settings = { retry: true, probeInterval: INACTIVITY_PROBE_INTERVAL_MS };
     this.#sbRemotes = sb.remotes;
@@ -102,7 +104,7 @@ export class GatewayReplicas {
         code: "unreachable",
         hints: ["check that ovsdb-server is running on this host"],
       });
-    const gateway = resolveLocalGateway(vswitch);
+    const gateway = resolveLocalGateway(vswitch, this.#nameOverride);
     if (gateway.sb.remotes !== this.#sbRemotes) this.#setSbRemotes(gateway.sb.remotes);
     this.recordStore.setChassis(gateway.name);
     const sbFailure = this.getFailure("sb");

@@ -5,7 +5,7 @@
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { chmodSync } from "node:fs";
+import { chmodSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import type { PingReport } from "#ping/report";
@@ -155,6 +155,34 @@ describe.each(RELEASES)("gateway ping on OVN %s", (release) => {
     ]);
     expect({ stderr, status }).toEqual({ stderr: "", status: 0 });
     expect(await listProbeFlows()).toEqual([]);
+  });
+
+  scenario("prefers --chassis to system-id-override, and that to system-id", "23.03.1", async () => {
+    const directory = createTempDirectory();
+    const setOverride = (name: string) => writeFileSync(join(directory, "system-id-override"), `${name}\n`);
+    const ownEnv = { ...env, OVN_SYSCONFDIR: directory };
+    const ping = (...args: string[]) => runProgram(pingCommand(...args), ownEnv);
+    const restartController = async (systemId: string, variables: NodeJS.ProcessEnv) => {
+      await gw1.killController();
+      await gw1.vsctl("set", "Open_vSwitch", ".", `external_ids:system-id=${systemId}`);
+      gw1.startController(variables);
+      // Only a running ovn-controller with the name gw1 completes this wait.
+      await sandbox.run("ovn-nbctl", ["--timeout=30", "--wait=hv", "sync"], "az1");
+      await waitForTenantTraffic();
+    };
+    setOverride("gw1");
+    onTestFinished(() => restartController("gw1", {}));
+    await restartController("other", { OVN_SYSCONFDIR: directory });
+    expect(await sandbox.run("ovn-sbctl", ["find", "Chassis", "name=other"], "az1")).toBe("");
+    expect(await ping()).toMatchObject({ status: 0 });
+    const watcher = await PingWatcher.start({ env: ownEnv }, sandbox.icSb);
+    await watcher.waitForStates("probing", { gw2: "up" }).finally(() => watcher.stop());
+
+    setOverride("stale");
+    expect(await ping()).toMatchObject({ status: 1, stderr: expect.stringMatching(/stale.*--chassis/s) });
+    expect(await ping("--chassis=gw1")).toMatchObject({ status: 0 });
+    setOverride("");
+    expect(await ping()).toMatchObject({ status: 1, stderr: expect.stringContaining("chassis other") });
   });
 
   for (const [direction, match, quickRelease] of [

@@ -6,7 +6,7 @@ import type { DatabaseEndpoint } from "#core/connection/endpoints";
 import { requireValidRemotes } from "#core/connection/remotes";
 import { resolveTlsPaths, setTlsSetting } from "#core/connection/tls-settings";
 import type { DatabaseName, Environment } from "#core/util/default-remotes";
-import { getInstallPrefix, getRunDirectory, resolveRemotePaths } from "#core/util/default-remotes";
+import { getRunDirectory, getSysconfDirectory, resolveRemotePaths } from "#core/util/default-remotes";
 import { ProblemError } from "#core/util/problem";
 import { describeErrno, getErrno } from "#core/util/system-error";
 import { CommandError, readOptions, TLS_OPTIONS } from "../index.ts";
@@ -23,7 +23,7 @@ export function findControllerEndpoint(
   environment: Environment,
 ): DatabaseEndpoint | undefined {
   if (environment.OVN_IC_SANDBOX !== undefined) return undefined;
-  const source = `${environment.OVN_SYSCONFDIR || `${getInstallPrefix()}/etc`}/ovn/ovn-ic-db-params.conf`;
+  const source = `${getSysconfDirectory(environment)}/ovn/ovn-ic-db-params.conf`;
   try {
     const { remotes, tls } = parseParams(readFileSync(source, "utf8"), database);
     if (remotes === undefined) return undefined;

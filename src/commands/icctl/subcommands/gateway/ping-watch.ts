@@ -27,10 +27,12 @@ const LARGE_PACKET_LOSS = {
 };
 
 /** Runs `gateway ping --watch` until a signal arrives, and returns the exit status. */
-export async function runPingWatch(options: DeploymentOptions & MetricsOptions): Promise<number> {
+export async function runPingWatch(
+  options: DeploymentOptions & MetricsOptions & { readonly chassis?: string },
+): Promise<number> {
   const { metricsListen, metricsHost, maxMessageSize } = options;
   const { icSb } = await selectDeployment(options, "read");
-  const watcher = new TunnelWatcher(await readLocalGateway(toTimeoutMs(options.timeout)));
+  const watcher = new TunnelWatcher(await readLocalGateway(toTimeoutMs(options.timeout), options.chassis));
   const server =
     metricsListen === undefined
       ? null

@@ -19,6 +19,7 @@ import { formatPingReport } from "./ping-format.ts";
 
 interface PingOptions extends DeploymentOptions, MetricsOptions {
   readonly zone?: readonly string[];
+  readonly chassis?: string;
   readonly watch?: boolean;
   readonly mtu?: boolean;
   readonly json?: boolean;
@@ -28,6 +29,7 @@ export function pingCommand(): Command {
   const command = new Command("ping")
     .description("Test the tunnels from this gateway to other zones with real packets")
     .addOption(zoneOption("Only the tunnels to these zones"))
+    .option("--chassis <name>", "Chassis name of this host, if ovn-controller runs with -n")
     .option("--mtu", "Measure the path MTU and compare it with gateway_mtu")
     .option("--json", "Print JSON")
     .addOption(
@@ -68,6 +70,7 @@ async function runPing(options: PingOptions): Promise<number> {
   let report: PingReport;
   try {
     report = await pingRemoteGateways((await selectDeployment(options, "read")).icSb, {
+      chassis: options.chassis,
       zones: options.zone,
       testsMtu: options.mtu,
       sbTls: extractTlsOptions(options),
