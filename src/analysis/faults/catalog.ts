@@ -252,7 +252,7 @@ export const FAULT_CATALOG: Readonly<Record<FaultKind, CatalogEntry>> = {
     verdict: "broken",
     subject: "interconnection",
     code: "IC0112",
-    text: "The probes between two gateways get no reply, according to the record of a gateway.",
+    text: "According to the record of a gateway, the probes between two gateways get no reply. If a gateway reaches no hypervisor (IC0114), the obstacle is not certain.",
     fix: null,
   },
   "vxlan-key-range": {

@@ -1,5 +1,6 @@
 /** Applies the liveness analysis and the gateways' records to the paths of a trace. */
 
+import type { ObservedFault } from "#core/model/gateways/observed-fault";
 import { memoizeByIdentity } from "#core/model/index";
 import { suggestArgv } from "#core/util/suggested-commands";
 import { LATE_HYPERVISOR, listLateHypervisors } from "#deployment/domains/late-hypervisors";
@@ -9,7 +10,7 @@ import { describeZoneComponent, listFailedComponents } from "#deployment/livenes
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { TraceObstacle, TraceStep } from "./state/steps.ts";
 import type { TraceState } from "./state/trace-state.ts";
-import { findTunnelOutage } from "./tunnel-records.ts";
+import { findTunnelOutage, listHypervisorOutages } from "./tunnel-records.ts";
 
 /**
  * Lists the failed controllers and ovn-northd of the zones on a path, and the failed chassis that it uses.
@@ -65,17 +66,32 @@ export function listComponentObstacles(
   });
 }
 
-/** Returns an obstacle for each tunnel on a path that the gateways have recorded as down. */
+/**
+ * Returns an obstacle for each tunnel on a path that the gateways have recorded as down, and for each gateway on it
+ * that reaches no hypervisor. The latter is not certain: the record does not name the hypervisors, and an endpoint can
+ * be on the gateway itself or on a physical network.
+ */
 export function listTunnelObstacles(
   deployment: DeploymentState,
   { steps, isGuess }: TraceState,
 ): TraceObstacle[] {
-  return steps.flatMap((step, after): TraceObstacle[] => {
-    const outage = step.kind === "tunnel" && findTunnelOutage(deployment, step.from.chassis, step.to.chassis);
-    if (!outage) return [];
+  const toObstacle = ({ zone, text }: ObservedFault, after: number, certain: boolean): TraceObstacle => {
     const fix = { zone: null, argv: suggestArgv("doctor") };
-    return [{ cause: "tunnel-down", certain: !isGuess, zone: outage.zone, after, text: outage.text, fix }];
+    return { cause: "tunnel-down", certain, zone, after, text, fix };
+  };
+  const down = steps.flatMap((step, after) => {
+    const outage = step.kind === "tunnel" && findTunnelOutage(deployment, step.from.chassis, step.to.chassis);
+    return outage ? toObstacle(outage, after, !isGuess) : [];
   });
+  const isolated = listHypervisorOutages(deployment).flatMap((outage) => {
+    const after = steps.findIndex(
+      (step) =>
+        step.kind === "tunnel" &&
+        [step.from, step.to].some(({ chassis }) => outage.gateways.includes(chassis)),
+    );
+    return after < 0 ? [] : toObstacle(outage, after, false);
+  });
+  return [...down, ...isolated];
 }
 
 /** Returns an obstacle if ovn-northd has failed in the zone where a path ends, so that a drop in NB may not be installed. */

@@ -76,3 +76,10 @@ const indexOutages = memoizeByIdentity((deployment: DeploymentState) =>
     kind === "tunnel-down" && !isMuted ? tunnels.map((pair) => joinKey(...pair)) : [],
   ),
 );
+
+/** Lists the faults of the gateways that reach no hypervisor, unless they are muted. */
+export const listHypervisorOutages = memoizeByIdentity((deployment: DeploymentState) =>
+  listObservedFaults(deployment).filter(
+    ({ kind, isMuted }) => kind === "hypervisors-unreachable" && !isMuted,
+  ),
+);

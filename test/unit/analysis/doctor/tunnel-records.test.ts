@@ -19,7 +19,7 @@ import { addBfdPeer, addChassis, assign, drain, setEncapType } from "#test/unit/
 import { addPolicy } from "../reachability/fixtures.ts";
 import { addVms, createDeploymentWithVms, runTrace, summarizeVerdict } from "../trace/fixtures.ts";
 import { addAssertion } from "./cases/ports.ts";
-import { down, NOW, record, up } from "./cases/tunnels.ts";
+import { down, dropByPolicy, NOW, record, up } from "./cases/tunnels.ts";
 import { buildTenantFixture, releasePort } from "./tenant-fixture.ts";
 
 const MINUTE_MS = 60_000;
@@ -149,6 +149,41 @@ test("a mute for a gateway that reaches no hypervisor also applies to its port",
   expect(listGateways(applyTunnelMutes(deployment, [mute])).ports[0]?.state).not.toBe("down");
 });
 
+const ISOLATED = record("gw1", [up("gw2")], { bfd: { sessions: 2, up: 0 } });
+
+test("the paths through a gateway that reaches no hypervisor are unknown, unless the finding is muted", () => {
+  const fixture = createDeploymentWithVms();
+  const deployment = build([ISOLATED], fixture);
+  expect(diagnoseDeployment(deployment).findings).toMatchObject([{ id: "IC0114:gw1", severity: "error" }]);
+  expect(computeStatus(deployment)).toMatchObject({
+    // As with a gateway that does not respond, az2 has no path left that can be evaluated.
+    zones: [{ state: "failed" }, { state: "unknown" }],
+    paths: { reachable: 0, broken: 0, unknown: 2 },
+  });
+  expect(runTrace(fixture.dumps).verdict).toBe("unknown");
+  const mute = { code: "IC0114", row: null, until: null, ids: ["IC0114:gw1"] };
+  expect(computeStatus(applyTunnelMutes(deployment, [mute])).paths).toMatchObject({
+    reachable: 2,
+    unknown: 0,
+  });
+});
+
+test("a gateway that reaches no hypervisor leaves the paths through other gateways reachable", () => {
+  const { paths } = computeStatus(build([ISOLATED], buildTenantFixture(2, [2])));
+  expect(paths).toMatchObject({ reachable: 2, unknown: 2 });
+});
+
+test("a tunnel that is down breaks its paths, although its gateway also reaches no hypervisor", () => {
+  const deployment = build([record("gw1", [down("gw2")], { bfd: { sessions: 2, up: 0 } })]);
+  expect(computeStatus(deployment).paths).toMatchObject({ broken: 2, unknown: 0 });
+});
+
+test("the monitor remembers a path that a policy closes while its gateway reaches no hypervisor", () => {
+  const closed = build([ISOLATED, dropByPolicy("ip4")]);
+  const { lostPaths } = followChange(build([ISOLATED]), closed).health;
+  expect([...new Set(lostPaths.map(({ grade }) => grade))]).toEqual(["closed"]);
+});
+
 /** Gives gw3 the priority that a drain leaves, after it had the highest one. */
 const lowerPriority: FixtureMutation = (fixture) =>
   fixture.set("az1.nb", "Gateway_Chassis", "gw3", {
@@ -214,11 +249,14 @@ test("a mute restores the paths, and the finding still occurs", () => {
   });
 });
 
-test("assertions, baselines and the monitor's memory ignore a tunnel that is down", () => {
+test.each([
+  ["a tunnel that is down", "IC0112", CUT],
+  ["a gateway that reaches no hypervisor", "IC0114", ISOLATED],
+])("assertions, baselines and the monitor's memory ignore %s", (_, code, fault) => {
   const assert: FixtureMutation = (fixture) => addAssertion(fixture, {});
-  const [baseline, deployment] = [build([assert]), build([assert, CUT])];
+  const [baseline, deployment] = [build([assert]), build([assert, fault])];
   expect(runChecks(deployment, DOCTOR_CHECKS, { baseline })).toMatchObject({
-    findings: [{ code: "IC0112" }],
+    findings: [{ code }],
     assertions: runChecks(baseline, DOCTOR_CHECKS).assertions,
     losses: { closed: 0, removed: 0, unknown: 0 },
   });
