@@ -186,7 +186,7 @@ tests:
         exp_samples:
           - { labels: '{alertname="OvnIcTunnelDown", severity="critical"}', value: 1 }
     alert_rule_test:
-      - eval_time: 10s
+      - eval_time: 30s
         alertname: OvnIcTunnelDown
         exp_alerts:
           - exp_labels: { severity: critical, gateway: g1, remote_gateway: g2 }
@@ -236,6 +236,76 @@ tests:
     promql_expr_test:
       - { expr: *tunnel-alerts, eval_time: 50s, exp_samples: *unrecorded }
       - { expr: *tunnel-alerts, eval_time: 4m, exp_samples: *unrecorded }
+  - name: a dismissed direction pages for as long as the other watcher is down and its record exists
+    interval: 10s
+    input_series:
+      - { series: 'ovn_ic_analysis_timestamp_seconds{instance="m1"}', values: "1+10x150" }
+      - { series: 'ovn_ic_tunnel_state{gateway="g1", remote_gateway="g3", state="down"}', values: "1x150" }
+      - { series: 'ovn_ic_tunnel_recorded{gateway="g1", remote_gateway="g3", state="dismissed", instance="m1"}', values: "1x150" }
+      - { series: 'up{job="ovn-ic-gateway-ping", instance="host-g3"}', values: "1x11 0x119 1x18" }
+      - { series: 'ovn_ic_gateway_ping_state{gateway="g3", state="probing", instance="host-g3"}', values: "1x11 stale _x119 1x18" }
+      - { series: 'ovn_ic_gateway_recorded{gateway="g3", instance="m1"}', values: "1x150" }
+      # The record is too old to show a state after eleven minutes.
+      - { series: 'ovn_ic_tunnel_recorded{gateway="g1", remote_gateway="g3", state="up", instance="m1"}', values: "1x77 stale" }
+    promql_expr_test:
+      - { expr: &tunnel-page 'group without (alertstate) (ALERTS{alertstate="firing", alertname="OvnIcTunnelDown"})', eval_time: 2m, exp_samples: [] }
+      - { expr: *tunnel-page, eval_time: 3m, exp_samples: *unrecorded }
+      - { expr: *tunnel-page, eval_time: 21m, exp_samples: *unrecorded }
+      - { expr: *tunnel-page, eval_time: 24m, exp_samples: [] }
+  - name: a dismissed direction does not page without evidence that the other gateway has died
+    interval: 10s
+    input_series:
+      - *m1
+      # The other zone has no watcher.
+      - { series: 'ovn_ic_tunnel_state{gateway="g1", remote_gateway="g2", state="down"}', values: "1x60" }
+      - { series: 'ovn_ic_tunnel_recorded{gateway="g1", remote_gateway="g2", state="dismissed", instance="m1"}', values: "1x60" }
+      # The watcher works.
+      - { series: 'ovn_ic_tunnel_state{gateway="g1", remote_gateway="g3", state="down"}', values: "1x60" }
+      - { series: 'ovn_ic_tunnel_recorded{gateway="g1", remote_gateway="g3", state="dismissed", instance="m1"}', values: "1x60" }
+      - { series: 'up{job="ovn-ic-gateway-ping", instance="host-g3"}', values: "1x60" }
+      - { series: 'ovn_ic_gateway_ping_state{gateway="g3", state="probing", instance="host-g3"}', values: "1x60" }
+      - { series: 'ovn_ic_gateway_recorded{gateway="g3", instance="m1"}', values: "1x60" }
+      # The watcher was stopped, and the monitor sees the removal of its record a little later.
+      - { series: 'ovn_ic_tunnel_state{gateway="g1", remote_gateway="g4", state="down"}', values: "1x60" }
+      - { series: 'ovn_ic_tunnel_recorded{gateway="g1", remote_gateway="g4", state="dismissed", instance="m1"}', values: "1x60" }
+      - { series: 'up{job="ovn-ic-gateway-ping", instance="host-g4"}', values: "1x11 0x48" }
+      - { series: 'ovn_ic_gateway_ping_state{gateway="g4", state="probing", instance="host-g4"}', values: "1x11 stale" }
+      - { series: 'ovn_ic_gateway_recorded{gateway="g4", instance="m1"}', values: "1x13 stale" }
+      # The watcher was killed and restarted.
+      - { series: 'ovn_ic_tunnel_state{gateway="g1", remote_gateway="g5", state="down"}', values: "1x60" }
+      - { series: 'ovn_ic_tunnel_recorded{gateway="g1", remote_gateway="g5", state="dismissed", instance="m1"}', values: "1x60" }
+      - { series: 'up{job="ovn-ic-gateway-ping", instance="host-g5"}', values: "1x11 0 0 1x46" }
+      - { series: 'ovn_ic_gateway_ping_state{gateway="g5", state="probing", instance="host-g5"}', values: "1x11 stale _ 1x46" }
+      - { series: 'ovn_ic_gateway_recorded{gateway="g5", instance="m1"}', values: "1x60" }
+      # The watcher works, and is not a scrape target.
+      - { series: 'ovn_ic_tunnel_state{gateway="g1", remote_gateway="g6", state="down"}', values: "1x60" }
+      - { series: 'ovn_ic_tunnel_recorded{gateway="g1", remote_gateway="g6", state="dismissed", instance="m1"}', values: "1x60" }
+      - { series: 'ovn_ic_gateway_recorded{gateway="g6", instance="m1"}', values: "1x60" }
+      # The watcher has a new address, and the old one is still a target.
+      - { series: 'ovn_ic_tunnel_state{gateway="g1", remote_gateway="g7", state="down"}', values: "1x60" }
+      - { series: 'ovn_ic_tunnel_recorded{gateway="g1", remote_gateway="g7", state="dismissed", instance="m1"}', values: "1x60" }
+      - { series: 'up{job="ovn-ic-gateway-ping", instance="host-g7"}', values: "1x11 0x48" }
+      - { series: 'ovn_ic_gateway_ping_state{gateway="g7", state="probing", instance="host-g7"}', values: "1x11 stale" }
+      - { series: 'ovn_ic_gateway_recorded{gateway="g7", instance="m1"}', values: "1x60" }
+      - { series: 'ovn_ic_gateway_ping_state{gateway="g7", state="probing", instance="new-g7"}', values: "_x12 1x48" }
+    promql_expr_test:
+      - { expr: &any-tunnel-page 'count_over_time(ALERTS{alertstate="firing", alertname="OvnIcTunnelDown"}[10m])', eval_time: 9m, exp_samples: [] }
+  - name: the only watcher does not page before its first record is dismissed
+    interval: 10s
+    input_series:
+      - *m1
+      - { series: 'ovn_ic_tunnel_state{gateway="g1", remote_gateway="g2", state="down"}', values: "_x6 0 1x53" }
+      - { series: 'ovn_ic_tunnel_recorded{gateway="g1", remote_gateway="g2", state="dismissed", instance="m1"}', values: "_x9 1x51" }
+    promql_expr_test:
+      - { expr: *any-tunnel-page, eval_time: 9m, exp_samples: [] }
+  - name: a tunnel that was up pages without a delay if no record reaches a monitor
+    interval: 10s
+    input_series:
+      - *m1
+      - { series: 'ovn_ic_tunnel_state{gateway="g1", remote_gateway="g3", state="up"}', values: "1x5 0x54" }
+      - { series: 'ovn_ic_tunnel_state{gateway="g1", remote_gateway="g3", state="down"}', values: "0x5 1x54" }
+    promql_expr_test:
+      - { expr: *tunnel-page, eval_time: 70s, exp_samples: *unrecorded }
   - name: a record that keeps showing a failed tunnel as up delays its alert by a minute
     interval: 10s
     input_series:

@@ -5,6 +5,7 @@
 
 import type { ObservedFault } from "#core/model/gateways/observed-fault";
 import { groupByKeys, joinKey, memoizeByIdentity } from "#core/model/index";
+import { deriveDroppedProbeFaults } from "#deployment/gateways/dropped-probes";
 import { deriveObservedFaults } from "#deployment/gateways/observed-faults";
 import {
   findCurrentRecords,
@@ -12,7 +13,7 @@ import {
   observeTunnels,
 } from "#deployment/gateways/tunnel-observations";
 import { DeploymentState } from "#deployment/state/deployment-state";
-import { dropsAllProbes } from "./tunnel-probes.ts";
+import { dropsAllProbes, findProbeRule } from "./tunnel-probes.ts";
 
 /** Lists the tunnels that are in use. A missing reply does not count if the configuration drops the probes. */
 export const listObservedTunnels = memoizeByIdentity((deployment: DeploymentState) =>
@@ -53,7 +54,11 @@ export const listObservedFaults = memoizeByIdentity((state: DeploymentState): re
   if (state.dumps.observedFaults !== undefined) return state.dumps.observedFaults;
   const deployment = state.withOptionalIc();
   if (findCurrentRecords(deployment).size === 0) return [];
-  return deriveObservedFaults(deployment, listObservedTunnels(deployment));
+  const tunnels = listObservedTunnels(deployment);
+  return [
+    ...deriveObservedFaults(deployment, tunnels),
+    ...deriveDroppedProbeFaults(tunnels, (from, to) => findProbeRule(deployment, from, to)),
+  ];
 });
 
 /** Returns a state in which the records show no fault, for a result that must follow from the configuration alone. */

@@ -38,6 +38,8 @@ export interface ObservedTunnel {
   readonly reports: readonly (RecordedTunnel & { readonly reporter: ActiveGateway })[];
   /** The entries that are down but prove nothing, because the configuration drops their probes. */
   readonly dismissed: ObservedTunnel["reports"];
+  /** Whether an entry is dismissed. An `up` then rests on one record, which outlasts the death of its gateway. */
+  readonly dropsProbes: boolean;
 }
 
 /** Returns a gateway's record of any age. */
@@ -123,10 +125,23 @@ function observeTunnel(
   // An `up` can be left over from a gateway that has died. The times come from two clocks, and cannot be compared.
   const state = entries.some((entry) => entry.state === "down") ? "down" : (entries[0]?.state ?? "unknown");
   const reports = entries.filter((entry) => entry.state === state);
-  return { gateways: [near.name, far.name], ends: [near, far], transits, state, reports, dismissed };
+  return {
+    gateways: [near.name, far.name],
+    ends: [near, far],
+    transits,
+    state,
+    reports,
+    dismissed,
+    dropsProbes: dismissed.length > 0,
+  };
 }
 
-/** Checks whether there are tunnels, and the records show the state of each. */
-export function areAllTested(tunnels: readonly Pick<ObservedTunnel, "state">[] = []): boolean {
-  return tunnels.length > 0 && tunnels.every(({ state }) => state !== "unknown");
+/** Checks whether there are tunnels, and the records show the state of each. An `up` beside a dismissed entry does not. */
+export function areAllTested(
+  tunnels: readonly { readonly state: ObservedTunnel["state"]; readonly dropsProbes?: boolean }[] = [],
+): boolean {
+  return (
+    tunnels.length > 0 &&
+    tunnels.every(({ state, dropsProbes }) => state === "down" || (state === "up" && !dropsProbes))
+  );
 }

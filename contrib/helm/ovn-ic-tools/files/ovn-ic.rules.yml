@@ -58,14 +58,41 @@ groups:
       - record: tunnel:ovn_ic_tunnel_recorded:group
         expr: group by (gateway, remote_gateway, state) (ovn_ic_tunnel_recorded and on (instance) instance:ovn_ic_monitor_current:group)
 
+      # The gateways whose watcher cannot be scraped. `up` lacks the gateway's name, so the rule keeps it from the last
+      # scrape, and then from its own result. The 30 s outlast a restart, and the removal of the record by a normal exit.
+      - record: instance:ovn_ic_watcher_down:group
+        expr: >-
+          group by (instance, gateway) (
+            (last_over_time(ovn_ic_gateway_ping_state[5m]) or last_over_time(instance:ovn_ic_watcher_down:group[1h]))
+            and on (instance) max_over_time(up{job="ovn-ic-gateway-ping"}[30s]) == 0
+            unless on (gateway) ovn_ic_gateway_ping_state
+          )
+
+      # A watcher that is down and has left its record behind has probably died with its gateway.
+      - record: remote_gateway:ovn_ic_abandoned_record:group
+        expr: >-
+          group by (remote_gateway) (
+            label_replace(
+              ovn_ic_gateway_recorded
+              and on (instance) instance:ovn_ic_monitor_current:group
+              and on (gateway) instance:ovn_ic_watcher_down:group,
+              "remote_gateway", "$1", "gateway", "(.*)"
+            )
+          )
+
       # A tunnel that is down from its start has no record yet. If records reach a monitor, wait for that of this tunnel.
+      # Also wait if the tunnel was not up before, because its record may be the first, and may be dismissed.
       # A record that still shows the tunnel as up may be from a dead gateway, so it only delays the alert.
-      # A monitor dismisses a direction whose probes the configuration drops.
+      # A monitor dismisses a direction whose probes the configuration drops. That does not silence an abandoned record.
       - record: tunnel:ovn_ic_unrecorded_tunnel_down:group
         expr: >-
           group by (gateway, remote_gateway) (
             ovn_ic_tunnel_state{state="down"} == 1
-            unless on (gateway, remote_gateway) tunnel:ovn_ic_tunnel_recorded:group{state=~"down|dismissed"}
+            unless on (gateway, remote_gateway) tunnel:ovn_ic_tunnel_recorded:group{state="down"}
+            unless on (gateway, remote_gateway) (
+              tunnel:ovn_ic_tunnel_recorded:group{state="dismissed"}
+              unless on (remote_gateway) remote_gateway:ovn_ic_abandoned_record:group
+            )
             unless (
               min_over_time(ovn_ic_tunnel_state{state="down"}[1m]) == 0
               and on (gateway, remote_gateway) tunnel:ovn_ic_tunnel_recorded:group
@@ -73,6 +100,11 @@ groups:
             unless (
               (ovn_ic_tunnel_state{state="down"} unless ovn_ic_tunnel_state{state="down"} offset 14s == 1)
               and on () tunnel:ovn_ic_tunnel_recorded:group
+            )
+            unless (
+              (ovn_ic_tunnel_state{state="down"} unless ovn_ic_tunnel_state{state="down"} offset 14s == 1)
+              and on () instance:ovn_ic_monitor_current:group
+              unless on (gateway, remote_gateway) max_over_time(ovn_ic_tunnel_state{state="up"}[1m]) == 1
             )
           )
 

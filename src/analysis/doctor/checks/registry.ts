@@ -23,6 +23,7 @@ export { hypervisorsUnreachable } from "./gateways/hypervisors-unreachable.ts";
 export { ipsecMismatch } from "./gateways/ipsec-mismatch.ts";
 export { tunnelDown } from "./gateways/tunnel-down.ts";
 export { tunnelDropsLargePackets } from "./gateways/tunnel-drops-large-packets.ts";
+export { tunnelProbesDropped } from "./gateways/tunnel-probes-dropped.ts";
 export { datapathKeysExhausted } from "./keys/datapath-keys-exhausted.ts";
 export { datapathKeysLimited } from "./keys/datapath-keys-limited.ts";
 export { duplicateTunnelKey } from "./keys/duplicate-tunnel-key.ts";

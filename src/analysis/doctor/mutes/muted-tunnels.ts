@@ -6,6 +6,7 @@ import type { DeploymentState } from "#deployment/state/deployment-state";
 import { hypervisorsUnreachable } from "../checks/gateways/hypervisors-unreachable.ts";
 import { tunnelDown } from "../checks/gateways/tunnel-down.ts";
 import { tunnelDropsLargePackets } from "../checks/gateways/tunnel-drops-large-packets.ts";
+import { tunnelProbesDropped } from "../checks/gateways/tunnel-probes-dropped.ts";
 import { formatIdentity } from "../identity/identity.ts";
 import type { Mute } from "./mutes.ts";
 import { omitExpiredMutes } from "./mutes.ts";
@@ -14,6 +15,7 @@ const CHECKS = {
   "tunnel-down": tunnelDown,
   "large-packets-lost": tunnelDropsLargePackets,
   "hypervisors-unreachable": hypervisorsUnreachable,
+  "probes-dropped": tunnelProbesDropped,
 };
 
 type FaultIdentity = Pick<ObservedFault, "kind" | "gateways">;

@@ -102,8 +102,11 @@ interface UntestedParts {
   readonly verbose?: boolean;
 }
 
+const DROPPED_PROBES = "a policy, an ACL or a disabled port drops the probes";
+
 /**
- * Returns the line that replaces `describePeers` and `describeUntested` without `-v`, if any part was not tested.
+ * Returns the line that replaces `describePeers` and `describeUntested` without `-v`, if any part was not tested. The
+ * tunnels that are tested from one end only have a line of their own.
  *
  * @example summarizeUntested({ peers: ["az3"], zones }); // ["Not tested: peer az3, 5 components (use -v)."]
  */
@@ -124,9 +127,9 @@ export function summarizeUntested({
     ...(components.length > 0 ? [formatCountedNoun(components.length, "component")] : []),
     ...others,
   ];
-  const describeTunnels = (isDropped: boolean, advice: string) => {
+  const describeTunnels = (wanted: "up" | "unknown", isDropped: boolean, advice: string) => {
     const names = tunnels
-      .filter(({ state, dropsProbes = false }) => state === "unknown" && dropsProbes === isDropped)
+      .filter(({ state, dropsProbes = false }) => state === wanted && dropsProbes === isDropped)
       .map(({ gateways }) => gateways.join("/"));
     const lists =
       verbose && names.length > 1 ? [`tunnels ${names.join(", ")}`] : summarizeNames("tunnel", names);
@@ -134,10 +137,14 @@ export function summarizeUntested({
   };
   const clauses = [
     ...(parts.length > 0 ? [`${parts.join(", ")} (use -v)`] : []),
-    ...describeTunnels(false, `run ${suggestCommand("gateway", "ping", "--watch")}`),
-    ...describeTunnels(true, "a policy, an ACL or a disabled port drops the probes"),
+    ...describeTunnels("unknown", false, `run ${suggestCommand("gateway", "ping", "--watch")}`),
+    ...describeTunnels("unknown", true, DROPPED_PROBES),
   ];
-  return clauses.length === 0 ? [] : [toPrintable(`Not tested: ${clauses.join(", ")}.`)];
+  const oneSided = describeTunnels("up", true, `${DROPPED_PROBES} of the other end`);
+  return [
+    ...(clauses.length === 0 ? [] : [`Not tested: ${clauses.join(", ")}.`]),
+    ...oneSided.map((clause) => `Tested from one end only: ${clause}.`),
+  ].map((line) => toPrintable(line));
 }
 
 function isUntestedGateway(gateway: ComponentLiveness): boolean {

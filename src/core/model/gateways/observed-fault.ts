@@ -8,9 +8,9 @@ export type GatewayPair = readonly [string, string];
 
 /** One cause of failed probes. It refers to no row, and has no time of a record, so the monitor can compare it. */
 export interface ObservedFault {
-  readonly kind: "tunnel-down" | "large-packets-lost" | "hypervisors-unreachable";
+  readonly kind: "tunnel-down" | "large-packets-lost" | "hypervisors-unreachable" | "probes-dropped";
   readonly id: FaultId;
-  /** The zone of the only suspect; null if there are several suspects. */
+  /** The zone of the only suspect; null if there are several suspects. For dropped probes, the zone of the rule. */
   readonly zone: string | null;
   /** The gateway that the evidence points to, or else all ends of `tunnels`. */
   readonly suspects: readonly { readonly zone: string; readonly gateway: string }[];

@@ -16,7 +16,7 @@ export const CHECKS_WITHOUT_RUNNABLE_FIX: Readonly<Record<string, string>> = {
     IC0102 IC0103 IC0208 IC0217 IC0219 IC0413 IC0417 IC0419 IC0605 IC0620 IC0904 IC0907 IC0909 IC0913`,
   "the command acts on a process or a chassis, not on a database":
     "IC0101 IC0105 IC0108 IC0110 IC0111 IC0205 IC0209 IC0210 IC0213 IC0221 IC0402 IC0420 IC0910",
-  "the fault is in the underlay, which the testbed does not have": "IC0112 IC0113 IC0114",
+  "the fault is in the underlay, which the testbed does not have": "IC0112 IC0113 IC0114 IC0115",
   "the finding needs a server with an older schema": "IC0901 IC0911",
   "the fix needs a release after 23.03; oracle/analysis/trace/translation.test.ts sends packets with it":
     "IC0306",

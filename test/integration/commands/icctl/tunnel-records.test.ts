@@ -79,6 +79,12 @@ test("status, the monitor and a snapshot report a recorded tunnel until it is mu
   });
   expect((await readStatus()).stdout).not.toContain("--watch");
   await expectEventually(() => monitor.read("ovn_ic_tunnel_recorded"), { "az1-gw1 az2-gw1 dismissed": 1 });
+  expect(await monitor.read("ovn_ic_gateway_recorded")).toEqual({ "az1-gw1": 1 });
+  for (const source of [[], [fromMonitor]])
+    await expectEventually(
+      async () => (await runOvnIc(sandbox, "doctor", ...source)).stdout.includes("IC0115"),
+      true,
+    );
   await nbctl("--wait=sb", "lr-policy-del", router);
   await waitForMonitor(failed.status);
 

@@ -6,6 +6,8 @@ import { diagnoseDeployment } from "#analysis/status/diagnose-deployment";
 import { listGateways } from "#analysis/status/gateways";
 import { computeStatus } from "#analysis/status/status";
 import { listObservedFaults, listObservedTunnels, omitObservedFaults } from "#analysis/trace/index";
+import { summarizeUntested } from "#commands/icctl/format/coverage";
+import { areAllTested } from "#deployment/gateways/tunnel-observations";
 import { selectDomains } from "#deployment/scope/select-domains";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { UNRESPONSIVE } from "#test/harness/analysis/deployment-fixture";
@@ -81,13 +83,36 @@ test("a missing reply counts if the zone that drops the probes is a peer", () =>
   expect(listStates(new DeploymentState({ ...dumps, zones: dumps.zones.slice(0, 1) }))).toEqual(["down"]);
 });
 
-test("dropped probes give no finding, and break neither a path nor a port", () => {
+test("dropped probes give a warning, and break neither a path nor a port", () => {
   const fixture = createDeploymentWithVms();
   const deployment = build([NO_REPLY, dropReplies()], fixture);
-  expect(diagnoseDeployment(deployment).findings).toEqual([]);
+  expect(diagnoseDeployment(deployment).findings).toMatchObject([{ code: "IC0115", severity: "warning" }]);
   expect(computeStatus(deployment)).toMatchObject({ state: "healthy", tunnels: [{ state: "unknown" }] });
   expect(runTrace(fixture.dumps).verdict).toBe("reachable");
   expect(listGateways(deployment).ports.map(({ state }) => state)).not.toContain("down");
+});
+
+test.each([
+  ["a policy", "az2", "icmp4.type == 0", dropByPolicy("icmp4.type == 0")],
+  ["a local ACL", "az1", "icmp4.type == 8", dropByAcl("az1.nb", "from-lport", "icmp4.type == 8")],
+])("a tunnel that %s leaves tested from one end is named, and so is the rule", (_, zone, match, mutate) => {
+  const deployment = build([NO_REPLY, record("gw2", [up("gw1")]), mutate]);
+  expect(diagnoseDeployment(deployment).findings).toMatchObject([
+    { id: "IC0115:gw1/gw2", severity: "warning", zone, text: expect.stringContaining(match) },
+  ]);
+  const { state, tunnels, transits } = computeStatus(deployment);
+  expect({ state, tunnels, transits }).toMatchObject({
+    state: "healthy",
+    tunnels: [{ state: "up", dropsProbes: true }],
+    transits: [{ state: "healthy" }],
+  });
+  expect(summarizeUntested({ peers: [], zones: [], tunnels })).toEqual([expect.stringContaining("gw1/gw2")]);
+  expect([areAllTested(tunnels), areAllTested(listObservedTunnels(deployment))]).toEqual([false, false]);
+});
+
+test("dropped probes add no warning to a tunnel that the other end has recorded as down", () => {
+  const { findings } = diagnoseDeployment(build([NO_REPLY, record("gw2", [down("gw1")]), dropReplies()]));
+  expect(findings.map(({ code }) => code)).toEqual(["IC0112"]);
 });
 
 test("a disabled port is the only finding, although it leaves the probes unanswered", () => {
@@ -132,7 +157,8 @@ test("a monitor dismisses an entry in all shards and selections, until one tenan
     build([NO_REPLY, ...tenants.map((tenant) => dropReplies(tenant))], buildTenantFixture(6));
   const follower = new Follower(drop(1, 2, 3, 4, 5, 6)).advance(TIMEOUT_MS);
   const { deployment, diagnosis } = buildMonitorDiagnosis(follower.report, { switches: ["ts1"] });
-  expect(follower.codes).toEqual([]);
+  expect(follower.incremental.health.findings).toMatchObject([{ code: "IC0115" }]);
+  expect(diagnosis.findings).toMatchObject([{ code: "IC0115" }]);
   expect(diagnosis.paths).toMatchObject({ broken: 0, reachable: 2 });
   expect(listStates(deployment)).toEqual(["unknown"]);
 

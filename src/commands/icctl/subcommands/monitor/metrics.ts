@@ -20,6 +20,7 @@ import { countByState } from "#commands/shared/metrics/bounded-metrics";
 import type { Exporter } from "#commands/shared/metrics/exporter";
 import type { ComponentLiveness } from "#core/connection/component-liveness";
 import { groupByKeys } from "#core/util/group-by";
+import { findLastRecord, listActiveGateways } from "#deployment/gateways/tunnel-observations";
 import { listPeerZones, listUnavailableDatabases } from "#deployment/state/deployment-state";
 
 /** The name and help text of each metric. The manual page is also generated from these entries. */
@@ -30,6 +31,8 @@ export const MONITOR_METRICS = {
     "1 for each cause of a failed or degraded state, by kind (zone, tenant or ic), az or tenant, state, code, check and check_group. For a fault of a component, finding is its identity. If either end of a tunnel can be at fault, az lists the zones, separated by commas.",
   ovn_ic_tunnel_recorded:
     "1 for each direction of a tunnel (gateway, remote_gateway) whose state, up or down, a current record of gateway ping --watch shows. Also 1 with the state dismissed if the configuration drops the unanswered probes of that direction.",
+  ovn_ic_gateway_recorded:
+    "1 for each active gateway that has a record of gateway ping --watch in SB, of any age. A watcher removes its record when it exits normally.",
   ovn_ic_peer: "1 for each zone (az) that is not configured, even while IC-SB shows that it has failed.",
   ovn_ic_component_state:
     "1 for the current state of each controller, northd and gateway (az, component, chassis): working, not-working or unknown.",
@@ -101,6 +104,13 @@ export function createMonitorExporter(read: () => MonitorReport): Exporter<keyof
               })),
             ])
             .filter(({ state }) => state !== "unknown"),
+        ),
+      );
+      series.gauge("ovn_ic_gateway_recorded", ["gateway"], () =>
+        countByLabels(
+          listActiveGateways(read().deployment)
+            .filter((gateway) => findLastRecord(gateway) !== null)
+            .map(({ name }) => ({ gateway: name })),
         ),
       );
       series.gauge("ovn_ic_analysis_timestamp_seconds", [], () => [

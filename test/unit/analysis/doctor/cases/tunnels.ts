@@ -4,6 +4,7 @@ import type { RecordedTunnel, TunnelCause, TunnelRecord } from "#core/model/gate
 import { formatTunnelRecord, TUNNEL_RECORD_KEY } from "#core/model/gateways/tunnel-record";
 import { DUMP_TIME } from "#test/harness/analysis/deployment-fixture";
 import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
+import { combine } from "#test/harness/analysis/fixture-mutations";
 import { getTenantNames } from "../tenant-fixture.ts";
 import type { CheckCase } from "./mutations.ts";
 
@@ -63,5 +64,12 @@ export const TUNNEL_CASES: readonly CheckCase[] = [
     findings: ["IC0114 error"],
     fix: ["az1: ovn-icctl gateway ping"],
     nearMiss: record("gw1", [up("gw2")], { bfd: { sessions: 2, up: 1 } }),
+  },
+  {
+    code: "IC0115",
+    mutate: combine(record("gw1", [down("gw2")]), record("gw2", [up("gw1")]), dropReplies()),
+    findings: ["IC0115 warning"],
+    fix: ["az2: ovn-icctl gateway ping"],
+    nearMiss: combine(record("gw1", [up("gw2")]), record("gw2", [up("gw1")])),
   },
 ];
