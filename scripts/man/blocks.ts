@@ -91,7 +91,8 @@ export class MdocTemplate {
 
 /** Formats `--name`, `--name=VALUE` or `--name[=VALUE]` as mdoc. */
 export function formatFlag(option: string): string {
-  const [, name = "", optional, required] = /^-(-[a-z-]+)(?:\[=(.*)\]|=(.*))?$/.exec(option) ?? [];
+  const [, name, optional, required] = /^-(-[\w-]+)(?:\[=(.*)\]|=(.*))?$/.exec(option) ?? [];
+  if (name === undefined) throw new RangeError(`cannot format the option "${option}"`);
   if (optional !== undefined) return `Fl ${name} Ns Oo = Ns Ar ${optional} Oc`;
   return required === undefined ? `Fl ${name}` : `Fl ${name} Ns = Ns Ar ${required}`;
 }

@@ -15,8 +15,8 @@ export function formatExitStatuses(): string[] {
 /** Formats options with their descriptions and defaults. */
 export function formatOptionList(options: readonly Option[]): string[] {
   const items = options.flatMap(({ flags, description, defaultValue }) => {
-    const [, short, long = "", value, optional] =
-      /^(?:-(\w), )?(--[a-z-]+)(?: <(.*)>| \[(.*)\])?$/.exec(flags) ?? [];
+    const [, short, long = flags, value, optional] =
+      /^(?:-(\w), )?(--[\w-]+)(?: <(.*)>| \[(.*)\])?$/.exec(flags) ?? [];
     const suffix = value !== undefined ? `=${value}` : optional !== undefined ? `[=${optional}]` : "";
     const flag = formatFlag(long + suffix);
     const letter = short === undefined ? "" : `Fl ${short}${value === undefined ? "" : ` Ar ${value}`} , `;

@@ -8,6 +8,7 @@ import { suggestCommand } from "#core/util/suggested-commands";
 import { formatNameList } from "#core/util/summarize-names";
 import { ABSENT_REASON, isAbsentDatabase } from "#deployment/state/database-dump";
 import { nameZone } from "#deployment/state/deployment-state";
+import { describeLostSite, LOST_SITE_GUIDE } from "../doctor/assessment/lost-site.ts";
 import type { PeerContact } from "../doctor/index.ts";
 import { isMuteFix } from "../fixes/mute.ts";
 import { isUndoFix } from "../fixes/undo.ts";
@@ -48,6 +49,18 @@ export function findServerHint(
   return down.some(({ zone }) => zone === null) ? UNREACHABLE_IC_HINT : UNREACHABLE_HINT;
 }
 
+/** Returns the hint for zones whose database servers may be down, or undefined if there is no such zone. */
+export function findZoneServerHint({ unavailable }: DeploymentStatus): string | undefined {
+  const down = unavailable.filter((failure) => failure.zone !== null && findServerHint([failure]));
+  if (down.length === 0) return undefined;
+  const silent = [...groupByKeys(down, ({ zone }) => (zone === null ? [] : [zone]))].flatMap(
+    ([zone, databases]) => (databases.length > 1 ? zone : []),
+  );
+  return silent.length === 0
+    ? UNREACHABLE_HINT
+    : `${UNREACHABLE_HINT}. If ${describeLostSite(formatNameList(silent))}, follow ${LOST_SITE_GUIDE}`;
+}
+
 /** Lists the next steps. The IC databases must work before any other fault can be repaired. */
 export function listNextSteps(status: DeploymentStatus): NextStep[] {
   const hints = listIcHints(status);
@@ -58,6 +71,8 @@ export function listNextSteps(status: DeploymentStatus): NextStep[] {
   if (hints.length > 0) return hints.map((text) => ({ text, fix: [] }));
   const steps = listRepairSteps(status);
   if (steps.length > 0) return steps;
+  const zoneHint = findZoneServerHint(status);
+  if (zoneHint !== undefined) return [{ text: zoneHint, fix: [] }];
   // No fault has a short fix, so the web UI shows the start of the fix for the worst fault.
   return listFaults(status)
     .filter(({ code }) => code !== undefined)

@@ -7,6 +7,14 @@ import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { DoctorCheck } from "../model/check.ts";
 import type { DoctorFinding } from "../model/doctor-finding.ts";
 
+/** The section of the runbook for a zone that has stopped responding as a whole. */
+export const LOST_SITE_GUIDE = '"A site is lost" in docs/runbook.md';
+
+/** Returns the condition under which a zone whose NB and SB do not respond is lost. */
+export function describeLostSite(zone: string): string {
+  return `the VMs of ${zone} have stopped responding too`;
+}
+
 /**
  * Replaces the fix for a failed controller or tunnel if neither database of its zone responds. Restarting one
  * process cannot help then. Only a test of the VMs shows whether the site still forwards traffic.
@@ -22,7 +30,7 @@ export function referToLostSite(
   const drain: Fix = {
     zone: null,
     argv: suggestArgv("az", "drain", zone, "--allow", `unreachable-zone=${zone}`),
-    condition: `the VMs of ${zone} do not respond either, like its NB and SB (see "A site is lost" in docs/runbook.md)`,
+    condition: `${describeLostSite(zone)} (see ${LOST_SITE_GUIDE})`,
   };
   return { ...finding, fix: [drain, ...finding.fix.filter(({ isInspection }) => isInspection)] };
 }

@@ -16,7 +16,7 @@ import type { ActiveController } from "#deployment/liveness/liveness";
 import { ABSENT_REASON } from "#deployment/state/database-dump";
 import type { UnavailableDatabase } from "#deployment/state/deployment-state";
 import type { SelectionOptions } from "./selection.ts";
-import { formatFollowUp } from "./selection.ts";
+import { formatFollowUp, hasSelection } from "./selection.ts";
 
 /** The explanation of a result without any path. */
 export const NO_PATHS_REASON =
@@ -43,7 +43,9 @@ export function describePathCounts(
     ...(waiting > 0 ? [`${waiting} waiting for sync`] : []),
   ];
   if (parts.length === 0) return `${label}: none. ${NO_PATHS_REASON}`;
-  const needsAttention = counts.broken + counts["partly-broken"] + counts.unknown > 0;
+  // In a whole deployment, some paths are usually blocked on purpose.
+  const blocked = hasSelection(selection) ? counts.blocked : 0;
+  const needsAttention = counts.broken + counts["partly-broken"] + counts.unknown + blocked > 0;
   return `${label}: ${parts.join(", ")}${needsAttention ? `; see ${formatFollowUp(["reachability"], selection)}` : ""}.`;
 }
 

@@ -175,6 +175,6 @@ test("the exit status of dual-stack names covers both families, unless an option
   expect(await trace()).toMatchObject([2, { ...ipv6, otherFamily: { family: 4, verdict: "reachable" } }]);
   expect(await trace("-6")).toMatchObject([2, { ...ipv6, otherFamily: null }]);
   expect(await trace("-4")).toMatchObject([0, { verdict: "reachable", otherFamily: null }]);
-  expect((await runOvnIc(sandbox, "trace", "vm1", "vm2")).stdout.split("\n")[0]).toContain("IPv4");
+  expect((await runOvnIc(sandbox, "trace", "vm1", "vm2")).stdout.split("\n")[0]).toMatch(/IPv6.*IPv4/);
   expect(await runOvnIc(sandbox, "trace", "vm1", "vm2", "-4", "-6")).toMatchObject({ status: 1 });
 });

@@ -81,3 +81,19 @@ test.each([
     expect(commands.some((command) => command.includes("restart_ic"))).toBe(!isLost);
   },
 );
+
+test.each([
+  [["nb", "sb"], true],
+  [["sb"], false],
+] as const)(
+  "a zone whose %j are down has a next step, which is that of a lost site: %s",
+  (databases, isLost) => {
+    const { dumps } = createDeploymentWithVms();
+    const down = Object.fromEntries(
+      databases.map((name) => [name, { ...buildUnreachable(name), reason: "Connection refused" }]),
+    );
+    const zones = dumps.zones.map((zone, i) => (i === 1 ? { ...zone, ...down } : zone));
+    const steps = listNextSteps(computeStatus(load({ dumps: { ...dumps, zones } })));
+    expect(steps.map(({ text }) => text.includes("docs/runbook.md"))).toEqual([isLost]);
+  },
+);

@@ -1,4 +1,10 @@
-import { findServerHint, getCheckKey, listIcHints, listRepairSteps } from "#analysis/status/next-steps";
+import {
+  findServerHint,
+  findZoneServerHint,
+  getCheckKey,
+  listIcHints,
+  listRepairSteps,
+} from "#analysis/status/next-steps";
 import type {
   DeploymentStatus,
   Health,
@@ -129,6 +135,7 @@ function formatWithLimit(
     ...(paths?.blocked && !hasBaseline ? [BLOCKED_PATHS_HINT] : []),
     ...describeUnknownPeers(status),
     ...describeLossCounts(status.losses),
+    ...describeOtherTransits(status, selection),
     ...(atFault === "" ? [] : [`Paths are broken by a fault in ${atFault}; see ${doctor}.`]),
     ...describeAssertionCounts(status.assertions),
     ...(verbose
@@ -148,6 +155,14 @@ function formatWithLimit(
   const next = [...(options.remoteCheck ?? []), ...suggestCommands(status, options, maxItems, palette)];
   if (next.length > 0) parts.push(`${next.join("\n")}\n`);
   return parts.join("\n");
+}
+
+/** Paths belong to routers, which can be attached to more switches than the selected ones. */
+function describeOtherTransits({ ic, paths }: DeploymentStatus, selection: SelectionOptions): string[] {
+  const others = ic.transitSwitches - (selection.switch?.length ?? ic.transitSwitches);
+  if (paths === null || others <= 0) return [];
+  const switches = formatCountedNoun(others, "other switch", "other switches");
+  return [`The paths include those over ${switches} of the same routers.`];
 }
 
 function formatHeadline(status: DeploymentStatus, isSelected: boolean, palette: TerminalPalette): string {
@@ -295,6 +310,8 @@ function suggestCommands(
     ...(contact === undefined ? [] : formatContactLines(contact, palette).map((line) => `  ${line}`)),
     ...fix.flatMap((suggestion) => formatCommand(suggestion, palette)),
   ]);
+  const zoneHint = live && fixes.length === 0 ? findZoneServerHint(status) : undefined;
+  if (zoneHint !== undefined) fixes.push(heading(`${next}: ${toPrintable(zoneHint)}`));
   if ([ic, ...zones, ...listTenantFaults(status)].some(({ code }) => code !== undefined))
     return [...fixes, heading(`For all findings, run: ${formatFollowUp(["doctor"], selection)}`)];
   if (fixes.length > 0 || unreadIc.length > 0) return fixes;

@@ -129,12 +129,13 @@ function formatComparisonCells({ expected, found, agrees }: OvnTraceComparison):
 }
 
 function formatHeadline(
-  { verdict, forward, return: back }: TraceResult,
+  { verdict, forward, return: back, otherFamily }: TraceResult & Partial<Pick<TrafficResult, "otherFamily">>,
   { source, target, annotate }: EndpointNames,
 ): string {
+  const family = otherFamily == null ? "" : ` over IPv${otherFamily.family === 4 ? 6 : 4}`;
   const [from, to] = [
     formatEndpointName(source, forward.source),
-    formatEndpointName(target, forward.destination),
+    formatEndpointName(target, forward.destination) + family,
   ];
   const isSent = forward.verdict === "reachable" || forward.verdict === "peer";
   // The certain loss of some replies takes precedence over a request with an unknown result.
