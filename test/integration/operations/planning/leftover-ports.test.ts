@@ -7,6 +7,7 @@ import { detachRouter } from "#operations/attach/detach-router";
 import type { AttachRouterSpec } from "#operations/attach/router-spec";
 import type { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
+import { setRouterPort } from "#test/harness/analysis/fixture-mutations";
 import { addNetwork } from "#test/unit/analysis/doctor/tenant-fixture";
 import type { PlannedDeployment } from "./planned-deployment.ts";
 import { addRouter, addTransitSwitch, usePlannedDeployments } from "./planned-deployment.ts";
@@ -106,6 +107,13 @@ test("attach needs a waiver if it changes the address of the leftover port", asy
   await expect(attach(deployment, { ...getLink(2), addresses: ["169.254.100.7/24"] })).rejects.toMatchObject(
     REFUSED_JOIN,
   );
+});
+
+test("attach needs a waiver if the leftover ports are in different subnets", async () => {
+  const moveSubnet = setRouterPort(2, "lr2-ts1", { networks: ["169.254.200.2/24"] });
+  const deployment = await createRecreated(withdraw(1), withdraw(2), moveSubnet);
+  await attach(deployment, getLink(1));
+  await expect(attach(deployment, getLink(2))).rejects.toMatchObject(REFUSED_JOIN);
 });
 
 test("attach needs a waiver if the other port is in a peer", async () => {

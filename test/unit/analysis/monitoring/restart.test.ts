@@ -30,6 +30,20 @@ test("the first result after a restart has the same finding and start time", asy
   expect(describe(after)).toEqual(describe(before));
 });
 
+test("a restored loss is reported at once if the system clock has been set back", async () => {
+  const before = followLoss(dropTraffic(2));
+  vi.setSystemTime(Date.now() - DAY_MS);
+  const after = await restart(before, buildTenants(dropTraffic(2)));
+  expect(after.losses).toEqual(["IC0655 az1"]);
+});
+
+test("a restart does not confirm a loss that has not lasted for the timeout", async () => {
+  const lost = buildTenants(dropTraffic(2));
+  const before = new Follower(buildTenants()).change(lost).advance(TIMEOUT_MS / 2);
+  expect((await restart(before, lost)).losses).toEqual([]);
+  expect((await restart(before.advance(TIMEOUT_MS / 2), lost)).losses).toEqual(["IC0655 az1"]);
+});
+
 test("a mute applies to a restored loss", async () => {
   const before = followLoss(dropTraffic(2));
   const id = before.report.health.findings.find(({ code }) => code === "IC0655")?.id ?? "";

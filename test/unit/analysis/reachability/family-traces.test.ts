@@ -7,6 +7,7 @@ import type { FixtureMutation, Zone } from "#test/harness/analysis/fixture-mutat
 import {
   acl,
   addAcls,
+  addIc,
   addRoutes,
   addSb,
   addSwitchPorts,
@@ -75,6 +76,34 @@ test("a family of VMs on one switch counts even without a router", async () => {
     addAcls(1, "ls1", acl("to", "ip6", "drop")),
   );
   expect(await trace(combine(VMS, neighbor), { target: "vm3" })).toEqual([V6, "unreachable", "reachable"]);
+});
+
+test("a family of VMs on one transit switch counts, although each zone has its own copy of the switch", async () => {
+  const hosts = inBothZones((n) => {
+    const other = n === 1 ? 2 : 1;
+    const port = { name: `host${n}`, addresses: [`aa:aa:aa:aa:0${n}:20 172.16.0.${n} fd00:16::${n}`] };
+    const binding = { logical_port: port.name, datapath: "ts1", tunnel_key: 20 + n, chassis: `gw${n}` };
+    return combine(
+      addSwitchPorts(n, "ts1", port),
+      addSb(n, "Port_Binding", binding),
+      addSwitchPorts(other, "ts1", { ...port, type: "remote" }),
+      addSb(other, "Port_Binding", { ...binding, type: "remote" }),
+      addIc("ic.sb", "Port_Binding", {
+        logical_port: port.name,
+        transit_switch: "ts1",
+        availability_zone: `az${n}`,
+        tunnel_key: binding.tunnel_key,
+        address: port.addresses[0],
+        gateway: binding.chassis,
+      }),
+    );
+  });
+  const fixture = combine(hosts, addAcls(2, "ts1", acl("to", "ip6", "drop")))(createDeploymentWithVms());
+  const result = traceFamilies(new DeploymentState(fixture.dumps), {
+    source: "az1/host1",
+    target: "az2/host2",
+  });
+  expect(result).toMatchObject({ verdict: "unreachable", otherFamily: { family: 4, verdict: "reachable" } });
 });
 
 test("a family or an address selects one trace", async () => {

@@ -16,6 +16,7 @@ import { PORT_CASES, withdrawPort } from "../doctor/cases/ports.ts";
 import { buildTenantFixture } from "../doctor/tenant-fixture.ts";
 import { Follower, TIMEOUT_MS } from "../monitoring/follower.ts";
 import { addSecondSwitch } from "./second-switch.ts";
+import { buildTaggedTenants, selectRed } from "./tagged-tenants.ts";
 
 const deleteSwitchPort = (fixture: DeploymentFixture) =>
   fixture
@@ -138,6 +139,19 @@ describe.each<[string, FixtureMutation[], string[]]>([
     expect(states).toEqual(expect.arrayContaining(["ts20 healthy", ...faulty]));
     expect(health.owners.map(({ name }) => name)).not.toContain("ts20");
   });
+});
+
+const disconnectBlue = (fixture: DeploymentFixture) =>
+  fixture
+    .set("az1.nb", "Logical_Switch", "ts1", { ports: ["ts1-r1-1", "ts1-r2-1", "ts1-r2-2"] })
+    .drop("az1.nb", "Logical_Switch_Port", "ts1-r1-2")
+    .drop("az1.sb", "Port_Binding", "ts1-r1-2");
+
+test("a lost port on a shared switch counts only against the tenant with its route tag", async () => {
+  const deployment = await buildTaggedTenants(disconnectBlue);
+  expect(listFaulty(computeStatus(deployment))).toEqual(["ts1/blue failed", "az1/r1-2 failed"]);
+  expect(computeStatus(selectRed(deployment)).state).toBe("healthy");
+  expect(computeStatus(selectDomains(deployment, { routers: ["az1/r1-2"] })).state).toBe("failed");
 });
 
 test("a deleted switch fails the zones, but not the second switch", async () => {

@@ -8,11 +8,13 @@ import { buildTopology } from "#analysis/topology/index";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { UNRESPONSIVE } from "#test/harness/analysis/deployment-fixture";
-import { acl, addAcls, setRouterPort } from "#test/harness/analysis/fixture-mutations";
+import { acl, addAcls, combine, setRouterPort } from "#test/harness/analysis/fixture-mutations";
 import { buildUnreachable } from "#test/unit/deployment/state/dump-fixtures";
+import { down, record } from "../doctor/cases/tunnels.ts";
 import { setRoutes } from "../reachability/fixtures.ts";
 import { createDeploymentWithVms } from "../trace/fixtures.ts";
 import { withZones } from "./status-fixtures.ts";
+import { buildTaggedTenants } from "./tagged-tenants.ts";
 
 const load = ({ dumps }: { readonly dumps: DeploymentDumps }) => new DeploymentState(dumps);
 const getTopology = (deployment: DeploymentState) =>
@@ -28,6 +30,24 @@ test("a healthy tenant's verdict counts its blocked paths, in status and in the 
   const counted = { state: "healthy", text: expect.stringMatching(/\b2 of 2 paths\b/) };
   expect(listVerdicts(closed)).toEqual([counted, counted]);
   for (const verdict of listVerdicts(open)) expect(verdict?.text).not.toMatch(/\d of \d/);
+});
+
+test("the blocked paths of a tenant by route tag count for it and its switch, but not for another tenant", async () => {
+  const deployment = await buildTaggedTenants(addAcls(2, "r2-2-s0", acl("to", "ip", "drop")));
+  const counts = getTopology(deployment).tenants.map(({ name, verdict }) => [
+    name,
+    verdict.text.match(/\d+ of \d+/)?.[0],
+  ]);
+  expect(Object.fromEntries(counts)).toEqual({ ts1: "2 of 4", "ts1/blue": "2 of 2", "ts1/red": undefined });
+});
+
+test("the total beside the blocked paths omits the paths that are not connected", () => {
+  const addIpv6 = (n: 1 | 2) =>
+    setRouterPort(n, `lr${n}-ls1`, { networks: [`10.0.${n}.1/24`, `fd00:${n}::1/64`] });
+  const mutate = combine(addIpv6(1), addIpv6(2), addAcls(2, "ls2", acl("to", "ip4", "drop")));
+  const status = computeStatus(load(mutate(createDeploymentWithVms())));
+  expect(status.paths).toMatchObject({ blocked: 2, "not-connected": 2 });
+  expect(summarizeStatus(status, true).text).toMatch(/\b2 of 2\b/);
 });
 
 test("paths wait for cron only if they lack nothing but routes, and are not known to have worked", () => {
@@ -97,3 +117,14 @@ test.each([
     expect(steps.map(({ text }) => text.includes("docs/runbook.md"))).toEqual([isLost]);
   },
 );
+
+test("a tunnel that is down to a zone whose databases do not respond has the fix of a lost site", () => {
+  const { dumps } = combine(record("gw1", [down("gw2")]))(createDeploymentWithVms());
+  const refuse = (name: "nb" | "sb") => ({ ...buildUnreachable(name), reason: "Connection refused" });
+  const zones = dumps.zones.map((zone, i) =>
+    i === 1 ? { ...zone, nb: refuse("nb"), sb: refuse("sb") } : zone,
+  );
+  const { findings } = runChecks(load({ dumps: { ...dumps, zones } }), DOCTOR_CHECKS);
+  const finding = findings.find(({ code }) => code === "IC0112");
+  expect(finding?.fix[0]?.argv.join(" ")).toBe("ovn-icctl az drain az2 --allow unreachable-zone=az2");
+});

@@ -110,6 +110,13 @@ test.each([
   expect([areAllTested(tunnels), areAllTested(listObservedTunnels(deployment))]).toEqual([false, false]);
 });
 
+test("a rule that drops only the probes from the second gateway gives the warning too", () => {
+  const rule = dropByAcl("az2.nb", "from-lport", "icmp4.type == 8");
+  const deployment = build([record("gw1", [up("gw2")]), record("gw2", [down("gw1")]), rule]);
+  expect(diagnoseDeployment(deployment).findings).toMatchObject([{ id: "IC0115:gw1/gw2", zone: "az2" }]);
+  expect(listObservedFaults(deployment)).toMatchObject([{ suspects: [{ zone: "az1", gateway: "gw1" }] }]);
+});
+
 test("dropped probes add no warning to a tunnel that the other end has recorded as down", () => {
   const { findings } = diagnoseDeployment(build([NO_REPLY, record("gw2", [down("gw1")]), dropReplies()]));
   expect(findings.map(({ code }) => code)).toEqual(["IC0112"]);
