@@ -6,7 +6,6 @@ import type { RowRef } from "#core/model/index";
 import { findPortSwitch } from "#core/model/workloads/switch-ports";
 import type { Address } from "#core/net/prefix";
 import { parseAddress } from "#core/net/prefix";
-import { TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
 import { is, requireArguments } from "#core/util/arguments";
 import { listRowDomains } from "#deployment/domains/row-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
@@ -52,6 +51,7 @@ export function traceFamilies(deployment: DeploymentState, query: TraceQuery): T
   const isNotConnected =
     getSeverity(better) === 0 &&
     getSeverity(worse) > 0 &&
+    isRouted(better) &&
     withMemoization(state, () => !isConnected(state, from, to, worse, query));
   const [shown, other] = isNotConnected ? [better, worse] : [worse, better];
   return {
@@ -67,6 +67,11 @@ function getFamily({ forward }: TraceResult): 4 | 6 {
 /** Returns 0 for a trace that works. */
 function getSeverity({ verdict }: TraceResult): number {
   return VERDICTS_BY_SEVERITY.toReversed().indexOf(verdict) + 1;
+}
+
+/** Ends that reach each other without a router share a layer 2 network, which connects both families. */
+function isRouted({ forward }: TraceResult): boolean {
+  return forward.paths.some(({ steps }) => steps.some(({ kind }) => kind === "router"));
 }
 
 interface LocatedEnd {
@@ -93,11 +98,8 @@ function isConnected(
     const port = view?.nb.Logical_Switch_Port.get(row.uuid);
     return view && port && findPortSwitch(view, port);
   });
-  // The VMs of one switch need no router. A transit switch has a copy in each zone.
-  const isTransit =
-    TRANSIT_SWITCH_KEY.has(ownSwitch) &&
-    TRANSIT_SWITCH_KEY.get(ownSwitch) === TRANSIT_SWITCH_KEY.get(otherSwitch);
-  if (ownSwitch !== undefined && (ownSwitch === otherSwitch || isTransit)) return true;
+  // The VMs of one switch need no router.
+  if (ownSwitch !== undefined && ownSwitch === otherSwitch) return true;
   const [source, destination] = [parseAddress(forward.source), parseAddress(forward.destination)];
   if (source === null || destination === null) return true;
   return listRowDomains(deployment, from.row).some((domain) => {

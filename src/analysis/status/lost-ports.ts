@@ -4,9 +4,10 @@ import { isFaultOfKind } from "#core/model/diagnostics/faults";
 import type { ZoneView } from "#core/model/index";
 import { listAttachedTransitSwitches } from "#core/model/index";
 import { findPeerRouterPort } from "#core/model/workloads/switch-ports";
-import { ROUTE_TAG_OPTION, WITHDRAWN_KEY } from "#core/schema/keys/index";
+import { WITHDRAWN_KEY } from "#core/schema/keys/index";
 import type { LogicalRouterPort } from "#core/schema/nb";
 import type { RouterMember } from "#deployment/domains/routing-domains";
+import { findTenantTag } from "#deployment/domains/tag-tenants";
 import { listNearestTransits } from "#deployment/domains/tenant-transits";
 import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
 import type { DoctorFinding } from "../doctor/index.ts";
@@ -85,7 +86,7 @@ function describeLostPort(
   // Tenants can share subnets. Only the router's other switches make it necessary to choose by subnet.
   const bySubnet = hasOtherTransits && candidates.length === 1 ? candidates[0] : undefined;
   const transit = candidates.length === 0 ? undefined : (findFormerSwitch(view, port) ?? bySubnet);
-  return { router, transit, candidates, tag: ROUTE_TAG_OPTION.get(port) ?? null, hasOtherTransits };
+  return { router, transit, candidates, tag: findTenantTag(port), hasOtherTransits };
 }
 
 /** Lists the former switch of a port, or else the switches that use its subnet, preferably not the router's own. */

@@ -350,7 +350,8 @@ export function deriveStatus(
     tenants.push({ kind: "router", name, ...deriveTenantHealth(deployment, own, [], shared) });
   }
   const impact = describeIcOutage(deployment);
-  const waitingPaths = countWaitingPaths(findings, paths, losses);
+  const pathCounts = paths && countLossesAsBroken(deployment, paths, findings, tenants);
+  const waitingPaths = countWaitingPaths(findings, pathCounts, losses);
   return {
     zones,
     ic: {
@@ -367,7 +368,7 @@ export function deriveStatus(
     },
     transits: tenants.filter(({ kind }) => kind !== "router"),
     detachedRouters: tenants.filter(({ kind, cause }) => kind === "router" && cause === "tenant"),
-    paths: paths && countLossesAsBroken(deployment, paths, findings, tenants),
+    paths: pathCounts,
     ...(waitingPaths > 0 && { waitingPaths }),
     ...(losses !== undefined && { losses }),
     ...(assertions && { assertions }),

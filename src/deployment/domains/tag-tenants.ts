@@ -183,7 +183,8 @@ function listReadablePorts({ loadedZones }: DeploymentState, transit: string): T
   );
 }
 
-function findTenantTag(port: LogicalRouterPort): string | null {
+/** Returns the tag of the tenant to which a router port belongs, or null if it is untagged. */
+export function findTenantTag(port: LogicalRouterPort): string | null {
   const [only = null, ...others] = listAllowedTags(port) ?? [];
   return ROUTE_TAG_OPTION.get(port) || (others.length === 0 ? only : null);
 }

@@ -28,6 +28,7 @@ import {
   PEER_OPTION,
   PORT_ROUTER_KEY,
   REQUESTED_CHASSIS_OPTION,
+  ROUTE_TAG_KEY,
   ROUTER_PORT_OPTION,
   SWITCH_TUNNEL_KEY,
   TRANSIT_ROUTER_OPTION,
@@ -358,7 +359,10 @@ export class RowCollector {
       }
       for (const row of datapaths)
         if (icSb.select("Datapath_Binding", row)) this.#addTunnelKey(row.tunnel_key);
-      for (const row of icSb.list("Route", "transit_switch", name)) icSb.select("Route", row);
+      const routes = icSb.list("Route", "transit_switch", name);
+      for (const row of routes) icSb.select("Route", row);
+      // If route tags separate tenants, the routers of the others remain when one tenant has lost its port.
+      const isShared = routes.some((row) => ROUTE_TAG_KEY.has(row));
       for (const row of icSb.list("Port_Binding", "transit_switch", name)) {
         icSb.select("Port_Binding", row);
         this.#addPortName(row.logical_port);
@@ -370,7 +374,7 @@ export class RowCollector {
           this.#addSwitch(zone, row);
         for (const row of zone.nb.list("Logical_Router", "options", name, TRANSIT_ROUTER_OPTION.name))
           this.#addRouter(zone, row);
-        if (copies.some((copy) => hasNoRouter(zone, copy))) this.#addDetachedRouters(zone, name);
+        if (isShared || copies.some((copy) => hasNoRouter(zone, copy))) this.#addDetachedRouters(zone, name);
       }
     });
   }

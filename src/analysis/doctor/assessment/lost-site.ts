@@ -25,8 +25,8 @@ export function referToLostSite(
   finding: DoctorFinding,
 ): DoctorFinding {
   if (finding.severity !== "error" || (stage !== "controller" && stage !== "gateways")) return finding;
-  const [zone, other] = (finding.suspectZones ?? [finding.zone]).filter((name) => isSilent(deployment, name));
-  if (zone == null || other !== undefined) return finding;
+  const { zone } = finding;
+  if (zone === null || !isSilent(deployment, zone)) return finding;
   const drain: Fix = {
     zone: null,
     argv: suggestArgv("az", "drain", zone, "--allow", `unreachable-zone=${zone}`),
@@ -35,7 +35,7 @@ export function referToLostSite(
   return { ...finding, fix: [drain, ...finding.fix.filter(({ isInspection }) => isInspection)] };
 }
 
-function isSilent(deployment: DeploymentState, zone: string | null): boolean {
+function isSilent(deployment: DeploymentState, zone: string): boolean {
   const dumps = deployment.findConfiguredZone(zone)?.dumps;
   return (
     dumps !== undefined &&

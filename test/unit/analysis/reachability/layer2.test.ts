@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { describePathSet } from "#analysis/paths/descriptions";
-import { analyzeReachability, compareReachability } from "#analysis/reachability/index";
+import { analyzeReachability, compareReachability, traceFamilies } from "#analysis/reachability/index";
 import { buildTopology } from "#analysis/topology/index";
 import { traceTraffic } from "#analysis/trace/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
@@ -205,4 +205,14 @@ test("a port without a chassis, of which each zone has a copy, is not connected 
       });
   const paths = listLayer2Paths(fixture).filter((group) => describePathSet(group).includes("172.16.0.9"));
   expect(paths.map(({ verdict }) => verdict)).toEqual(["not-connected", "not-connected"]);
+});
+
+test("a trace between two names fails if an ACL drops one of their families", () => {
+  const fixture = addDropAcl(createStretchedDeployment(), "ip6");
+  for (const n of [1, 2])
+    fixture.set(`az${n}.nb`, "Logical_Switch_Port", `host${n}`, {
+      addresses: [`aa:aa:aa:aa:0${n}:20 172.16.0.${n} fd00:16::${n}`],
+    });
+  const result = traceFamilies(new DeploymentState(fixture.dumps), { source: "host1", target: "host2" });
+  expect(result).toMatchObject({ verdict: "unreachable", otherFamily: { family: 4, verdict: "reachable" } });
 });

@@ -152,6 +152,18 @@ test("a lost port on a shared switch counts only against the tenant with its rou
   expect(listFaulty(computeStatus(deployment))).toEqual(["ts1/blue failed", "az1/r1-2 failed"]);
   expect(computeStatus(selectRed(deployment)).state).toBe("healthy");
   expect(computeStatus(selectDomains(deployment, { routers: ["az1/r1-2"] })).state).toBe("failed");
+  expect(listFaulty(computeStatus(selectDomains(deployment, { switches: ["ts1"] })))).toContain(
+    "ts1/blue failed",
+  );
+  expect(computeStatus(selectDomains(deployment, { routers: ["az2/r2-2"] })).state).toBe("failed");
+});
+
+test("a lost port that only learns a tag counts against the tenant with that tag", async () => {
+  const options = { "ic-route-learn-tag-rules": "allow:blue" };
+  const deployment = await buildTaggedTenants((fixture) =>
+    disconnectBlue(fixture).set("az1.nb", "Logical_Router_Port", "r1-2-ts1", { options }),
+  );
+  expect(listFaulty(computeStatus(deployment))).toEqual(["ts1/blue failed", "az1/r1-2 failed"]);
 });
 
 test("a deleted switch fails the zones, but not the second switch", async () => {
