@@ -126,7 +126,7 @@ export type {
 export {
   analyzeReachability,
   compareReachability,
-  traceFamilies as traceTraffic,
+  traceTraffic,
 } from "../analysis/reachability/index.ts";
 export type { Redistribution } from "../analysis/routing/redistribution.ts";
 export type {

@@ -1,7 +1,7 @@
 /** Traces the traffic between two names in each address family that both have. */
 
 import type { TraceQuery, TraceResult, TraceVerdict } from "#analysis/trace/index";
-import { findTraceEndpoints, TRACE_QUERY, traceTraffic } from "#analysis/trace/index";
+import { findTraceEndpoints, TRACE_QUERY, traceFamily } from "#analysis/trace/index";
 import type { RowRef } from "#core/model/index";
 import { findPortSwitch } from "#core/model/workloads/switch-ports";
 import type { Address } from "#core/net/prefix";
@@ -38,15 +38,15 @@ const VERDICTS_BY_SEVERITY: readonly TraceVerdict[] = ["unreachable", "ambiguous
  * @throws ProblemError if an endpoint is unknown or ambiguous, or if the endpoints have no common address family
  * @example const { verdict } = traceTraffic(deployment, { source: "az1/vm1", target: "10.0.2.5" });
  */
-export function traceFamilies(deployment: DeploymentState, query: TraceQuery): TrafficResult {
+export function traceTraffic(deployment: DeploymentState, query: TraceQuery): TrafficResult {
   requireArguments(arguments, { deployment: DEPLOYMENT, query: is.required(TRACE_QUERY) });
-  const first = traceTraffic(deployment, query);
+  const first = traceFamily(deployment, query);
   const state = deployment.withOptionalIc();
   const family = getFamily(first) === 4 ? 6 : 4;
   const [from, to] = [locate(state, query.source, first.from), locate(state, query.target, first.to)];
   const isShared = [from, to].every((end) => end?.addresses.some((address) => address.family === family));
   if (query.family !== undefined || !from || !to || !isShared) return { ...first, otherFamily: null };
-  const second = traceTraffic(deployment, { ...query, family });
+  const second = traceFamily(deployment, { ...query, family });
   const [worse, better] = getSeverity(second) > getSeverity(first) ? [second, first] : [first, second];
   const isNotConnected =
     getSeverity(better) === 0 &&

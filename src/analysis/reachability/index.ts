@@ -28,7 +28,7 @@
 export { findBackendLosses } from "./backends.ts";
 export { findDeclaredChassisFault } from "./ends/lost-attachments.ts";
 export type { OtherFamilyTrace, TrafficResult } from "./family-traces.ts";
-export { traceFamilies } from "./family-traces.ts";
+export { traceTraffic } from "./family-traces.ts";
 export type { PathSetFilter } from "./local-paths.ts";
 export { analyzeLocalPaths, hasLocalPaths } from "./local-paths.ts";
 export { getProbedPairs } from "./probed-paths.ts";

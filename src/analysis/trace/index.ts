@@ -1,5 +1,5 @@
 /**
- * Determines what happens to one packet and its reply, in all zones. `traceTraffic` takes the names that a
+ * Determines what happens to one packet and its reply, in all zones. `traceFamily` takes the names that a
  * user enters, and `tracePacket` takes resolved endpoints. No packets are sent.
  *
  * | Directory   | Contents                                                                             |
@@ -35,7 +35,7 @@ export type { ZoneSegment } from "./state/zone-segments.ts";
 export type { PacketPath, TraceDirection, TraceResult, TraceVerdict } from "./trace.ts";
 export { tracePacket, traceRequest } from "./trace.ts";
 export type { TraceQuery } from "./trace-traffic.ts";
-export { TRACE_QUERY, traceTraffic } from "./trace-traffic.ts";
+export { TRACE_QUERY, traceFamily } from "./trace-traffic.ts";
 
 // The gateways' records, without the entries whose probes the configuration drops.
 

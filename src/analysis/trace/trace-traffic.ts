@@ -44,7 +44,7 @@ export const TRACE_QUERY = is.object<TraceQuery>({
  *
  * @throws ProblemError if an endpoint is unknown or ambiguous, or if the endpoints have no common address family
  */
-export function traceTraffic(state: DeploymentState, query: TraceQuery): TraceResult {
+export function traceFamily(state: DeploymentState, query: TraceQuery): TraceResult {
   const { source, target, service = null, family } = query;
   const deployment = state.withOptionalIc();
   const sources = findTraceEndpoints(deployment, source);

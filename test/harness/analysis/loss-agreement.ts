@@ -9,7 +9,7 @@ import type { LossGrade, PathNetwork, PathSet, ReachabilityChange } from "#analy
 import { LOSS_GRADES } from "#analysis/paths/paths";
 import { countByGrade } from "#analysis/paths/summary";
 import { compareReachability } from "#analysis/reachability/index";
-import { traceTraffic } from "#analysis/trace/index";
+import { traceFamily } from "#analysis/trace/index";
 import { runSteps } from "#core/util/steps";
 import { restrictToDomains, selectCompared } from "#deployment/scope/select-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
@@ -103,7 +103,7 @@ function listWorkingTraces(after: DeploymentState, { causes }: ReachabilityChang
     const [source = "", target = "", option] = trace;
     const protocol = option?.startsWith("--udp") ? "udp" : "tcp";
     const service = option ? ({ protocol, port: Number(option.split("=")[1]) } as const) : null;
-    const { verdict } = traceTraffic(after, { source, target, service });
+    const { verdict } = traceFamily(after, { source, target, service });
     return verdict === "reachable" || verdict === "peer"
       ? `trace ${trace.join(" ")} works, although ${text}`
       : [];

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { explainRoute, summarizeRoutes } from "#analysis/explain/index";
 import { computeStatus } from "#analysis/status/status";
-import { traceTraffic } from "#analysis/trace/trace-traffic";
+import { traceFamily } from "#analysis/trace/trace-traffic";
 import { computeZoneImpact } from "#core/sync/impact/impact";
 import { RECONCILERS } from "#core/sync/reconcilers/index";
 import { simulate } from "#core/sync/simulation/index";
@@ -21,7 +21,7 @@ async function runAnalyses({ dumps }: DeploymentFixture): Promise<void> {
   const [state, plain] = [new DeploymentState(dumps), new DeploymentState(createDeploymentWithVms().dumps)];
   computeStatus(state, { baseline: plain });
   computeStatus(plain, { baseline: state });
-  for (const target of ["vm2", "10.9.9.9"]) traceTraffic(state, { source: "vm1", target, service: HTTP });
+  for (const target of ["vm2", "10.9.9.9"]) traceFamily(state, { source: "vm1", target, service: HTTP });
   for (const text of ["10.0.2.0/24", "10.0.2.10", "10.7.0.0/24"])
     explainRoute(state, { text, from: null, to: null });
   summarizeRoutes(state, { zone: "az1", router: "lr1" }, "ts1");

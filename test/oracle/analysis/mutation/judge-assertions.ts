@@ -1,7 +1,7 @@
 /** Generates assertions about the flows of a mutation, and compares their results with the real packets. */
 import type { AssertionResult } from "#analysis/reachability/index";
 import { evaluateAssertions } from "#analysis/reachability/index";
-import { createNetworkEndpoint, traceTraffic } from "#analysis/trace/index";
+import { createNetworkEndpoint, traceFamily } from "#analysis/trace/index";
 import { listRouterPorts, SCHEMAS, STATIC_ROUTES_BY_NETWORK } from "#core/model/index";
 import type { Assertion } from "#core/model/transit/assertions";
 import { ASSERTIONS_KEY_PREFIX, describeAssertion } from "#core/model/transit/assertions";
@@ -138,7 +138,7 @@ function hasFailingBranch(deployment: DeploymentState, { assertion, trace }: Ass
   if (source === undefined || target === undefined) return false;
   const { protocol = "icmp", port = 0 } = assertion;
   const service = protocol === "icmp" ? null : { protocol, port };
-  const traced = traceTraffic(deployment, { source, target, service });
+  const traced = traceFamily(deployment, { source, target, service });
   return [traced.forward, traced.return].some(
     ({ paths }) => traced.verdict !== "unreachable" && paths.some(({ verdict }) => verdict === "unreachable"),
   );

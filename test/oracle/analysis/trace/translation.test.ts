@@ -2,7 +2,7 @@
 import { beforeAll, describe, expect, it } from "vitest";
 import { nexthopUnreachable, vlanRoutingChanged } from "#analysis/doctor/checks/registry";
 import { runChecks } from "#analysis/doctor/index";
-import { traceTraffic } from "#analysis/trace/index";
+import { traceFamily } from "#analysis/trace/index";
 import { listZoneViews } from "#test/harness/analysis/zone-view";
 import { RUNS_ALL_COMBINATIONS } from "#test/harness/combinations";
 import { readLabState } from "#test/harness/deployment/lab-state";
@@ -497,7 +497,7 @@ describe.each(selectReleases("23.03.1", "sid"))("OVN %s", (release) => {
     await waitUntil(async () => (await oracle.send(flow)).works, "the next hop is resolved");
     const whole = await readLabState(oracle.lab);
     const results = [whole, ...listZoneViews(whole).slice(0, 1)].map((deployment) => [
-      traceTraffic(deployment, { source: flow.from, target: flow.to }).verdict,
+      traceFamily(deployment, { source: flow.from, target: flow.to }).verdict,
       ...runChecks(deployment, [nexthopUnreachable]).findings.map(({ severity }) => severity),
     ]);
     expect(results).toEqual([["reachable"], ["unknown", "warning"]]);

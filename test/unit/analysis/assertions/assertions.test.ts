@@ -1,7 +1,7 @@
 /** Tests the result of each assertion. Real packets judge them in test/oracle/analysis/mutation. */
 import { expect, test } from "vitest";
 import { evaluateAssertions } from "#analysis/reachability/assertions/assertions";
-import { traceTraffic } from "#analysis/trace/trace-traffic";
+import { traceFamily } from "#analysis/trace/trace-traffic";
 import { parseAssertions } from "#core/model/transit/assertions";
 import { selectDomains } from "#deployment/scope/select-domains";
 import { DeploymentState } from "#deployment/state/deployment-state";
@@ -172,7 +172,7 @@ test.for<[string, string, ChainedMutation, object]>([
   const [source, target = "", option] = result?.trace ?? [];
   if (source === undefined) return;
   const service = option ? ({ protocol: "tcp", port: Number(option.split("=")[1]) } as const) : null;
-  const { paths } = traceTraffic(deployment, { source, target, service }).forward;
+  const { paths } = traceFamily(deployment, { source, target, service }).forward;
   expect(paths.map(({ verdict }) => verdict)).toContain("reachable");
 });
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { traceFamilies } from "#analysis/reachability/index";
+import { traceTraffic } from "#analysis/reachability/index";
 import type { TraceQuery } from "#analysis/trace/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { SimulatedDeployment } from "#operations/pipeline/index";
@@ -36,7 +36,7 @@ async function trace(mutation: FixtureMutation, query: Partial<TraceQuery> = {})
   mutation(fixture);
   const simulation = new SimulatedDeployment(new DeploymentState(fixture.dumps));
   await simulation.converge();
-  const { verdict, forward, otherFamily } = traceFamilies(simulation.getState(), {
+  const { verdict, forward, otherFamily } = traceTraffic(simulation.getState(), {
     source: "vm1",
     target: "vm2",
     ...query,
@@ -99,7 +99,7 @@ test("a family of VMs on one transit switch counts, although each zone has its o
     );
   });
   const fixture = combine(hosts, addAcls(2, "ts1", acl("to", "ip6", "drop")))(createDeploymentWithVms());
-  const result = traceFamilies(new DeploymentState(fixture.dumps), {
+  const result = traceTraffic(new DeploymentState(fixture.dumps), {
     source: "az1/host1",
     target: "az2/host2",
   });

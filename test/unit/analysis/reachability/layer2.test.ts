@@ -2,9 +2,9 @@
 import { expect, test } from "vitest";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { describePathSet } from "#analysis/paths/descriptions";
-import { analyzeReachability, compareReachability, traceFamilies } from "#analysis/reachability/index";
+import { analyzeReachability, compareReachability, traceTraffic } from "#analysis/reachability/index";
 import { buildTopology } from "#analysis/topology/index";
-import { traceTraffic } from "#analysis/trace/index";
+import { traceFamily } from "#analysis/trace/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import type { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 import type { ChainedMutation } from "#test/harness/analysis/fixture-mutations";
@@ -154,7 +154,7 @@ test("the trace command of a layer 2 path selects the VM's second address, which
   fixture.set("az2.nb", "Logical_Switch_Port", "vm2", { addresses: ["aa:aa:aa:aa:02:10 172.16.0.4"] });
   const [source = "", target = ""] = listLayer2Paths(fixture).flatMap(({ causes }) => causes)[0]?.trace ?? [];
   expect([source, target]).toEqual(["az1/172.16.0.1%host1", "az2/172.16.0.4%host3"]);
-  expect(traceTraffic(new DeploymentState(fixture.dumps), { source, target, service: null })).toMatchObject({
+  expect(traceFamily(new DeploymentState(fixture.dumps), { source, target, service: null })).toMatchObject({
     to: { name: "host3" },
     forward: { destination: "172.16.0.4", paths: [{ obstacles: [{ cause: "acl" }] }] },
   });
@@ -213,6 +213,6 @@ test("a trace between two names fails if an ACL drops one of their families", ()
     fixture.set(`az${n}.nb`, "Logical_Switch_Port", `host${n}`, {
       addresses: [`aa:aa:aa:aa:0${n}:20 172.16.0.${n} fd00:16::${n}`],
     });
-  const result = traceFamilies(new DeploymentState(fixture.dumps), { source: "host1", target: "host2" });
+  const result = traceTraffic(new DeploymentState(fixture.dumps), { source: "host1", target: "host2" });
   expect(result).toMatchObject({ verdict: "unreachable", otherFamily: { family: 4, verdict: "reachable" } });
 });

@@ -5,7 +5,7 @@ import { countPaths, isBroken } from "#analysis/paths/paths";
 import { analyzeReachability } from "#analysis/reachability/index";
 import { computeStatus } from "#analysis/status/status";
 import { summarizeStatus } from "#analysis/status/verdict";
-import { traceTraffic } from "#analysis/trace/index";
+import { traceFamily } from "#analysis/trace/index";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
@@ -149,7 +149,7 @@ test.each(CASES)("gives a trace command that reproduces each cause for %s", (_, 
   for (const { trace, text } of analyzeReachability(deployment).groups.flatMap(({ causes }) => causes)) {
     const [source = "", target = "", option = ""] = trace ?? [];
     const service = option === "" ? null : ({ protocol: "tcp", port: Number(option.slice(6)) } as const);
-    const traced = traceTraffic(deployment, { source, target, service });
+    const traced = traceFamily(deployment, { source, target, service });
     const obstacles = [...traced.forward.paths, ...traced.return.paths].flatMap((path) => path.obstacles);
     expect(obstacles.map((obstacle) => obstacle.text)).toContain(text.split("; the route of ")[0]);
   }
@@ -227,7 +227,7 @@ test("a path to a zone that was not read is unknown, unless the sending zone bre
   const [source = "", target = ""] = analyzeReachability(deployment).groups[0]?.causes[0]?.trace ?? [];
   // Without the zone, the address would select the port of another tenant in az1.
   expect(target).toBe("az2/10.0.2.1");
-  expect(traceTraffic(deployment, { source, target, service: null })).toMatchObject({
+  expect(traceFamily(deployment, { source, target, service: null })).toMatchObject({
     verdict: "unknown",
     to: null,
   });
@@ -274,8 +274,8 @@ test("a zone with a peer is healthy, and its traces end at the peer in both dire
     state: "healthy",
     text: "az1 is healthy; az2 is a peer",
   });
-  expect(traceTraffic(deployment, { source: "vm1", target: "10.0.2.10" }).verdict).toBe("peer");
-  expect(traceTraffic(deployment, { source: "az2/10.0.2.10", target: "vm1" }).verdict).toBe("peer");
+  expect(traceFamily(deployment, { source: "vm1", target: "10.0.2.10" }).verdict).toBe("peer");
+  expect(traceFamily(deployment, { source: "az2/10.0.2.10", target: "vm1" }).verdict).toBe("peer");
 });
 
 test("a network that is not advertised to a peer is broken, unless a filter or static routes explain it", () => {

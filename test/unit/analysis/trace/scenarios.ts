@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import type { TracePacket } from "#analysis/routing/packet";
 import type { Lookup, PacketPath, TraceEndpoint, TraceResult } from "#analysis/trace/index";
-import { findTraceEndpoints, traceRequest, traceTraffic } from "#analysis/trace/index";
+import { findTraceEndpoints, traceFamily, traceRequest } from "#analysis/trace/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import type { Row } from "#test/harness/analysis/deployment-fixture";
 import type { FixtureMutation, Zone } from "#test/harness/analysis/fixture-mutations";
@@ -127,7 +127,7 @@ function parseQuery(query: string) {
 }
 
 export function trace(setup: Setup, query = "vm1 vm2"): TraceResult {
-  return traceTraffic(deploy(setup), parseQuery(query));
+  return traceFamily(deploy(setup), parseQuery(query));
 }
 
 /** Traces only the request. With a `header`, the packet stands for a set of requests. */

@@ -1,5 +1,5 @@
 import { Command, InvalidArgumentError, Option } from "commander";
-import { traceFamilies } from "#analysis/reachability/index";
+import { traceTraffic } from "#analysis/reachability/index";
 import type { TraceService } from "#analysis/routing/packet";
 import type { TraceResult } from "#analysis/trace/index";
 import { findTraceEndpoints, listObservedTunnels } from "#analysis/trace/index";
@@ -78,7 +78,7 @@ async function runTrace(source: string, target: string, options: TraceCommandOpt
   const read = await readWithTargets(options, need);
   const deployment = read.deployment.withOptionalIc();
   const family = options.ipv4 ? 4 : options.ipv6 ? 6 : undefined;
-  const found = traceFamilies(deployment, { source, target, service, family });
+  const found = traceTraffic(deployment, { source, target, service, family });
   const compared = options.ovnTrace === true ? await runOvnTraceComparison(deployment, found, options) : null;
   if (options.json === true) printJson("trace", { ...found, ovnTrace: compared });
   else {

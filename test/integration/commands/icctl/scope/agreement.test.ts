@@ -5,7 +5,7 @@ import { describe, expect, test } from "vitest";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { explainRoute } from "#analysis/explain/index";
 import { analyzeReachability } from "#analysis/reachability/index";
-import { traceTraffic } from "#analysis/trace/index";
+import { traceFamily } from "#analysis/trace/index";
 import { SCHEMAS } from "#core/model/index";
 import { dumpDeployment } from "#deployment/reader/dump-deployment";
 import { EVERYTHING, readDeployment } from "#deployment/reader/index";
@@ -184,7 +184,7 @@ describe.sequential(`random changes with seed ${SEED}`, () => {
         expect(listPaths(scoped, routers), message).toEqual(listPaths(whole, routers));
         expect(listFindings(scoped, rows), message).toEqual(listFindings(whole, rows));
         const query = { source: getTenant(number, "az2").vms[0]?.name ?? "", target: vms[0]?.name ?? "" };
-        expect(traceTraffic(scoped, query), message).toEqual(traceTraffic(whole, query));
+        expect(traceFamily(scoped, query), message).toEqual(traceFamily(whole, query));
         const route = { text: "10.2.0.0/24", from: null, to: { zone: "az3", router } };
         expect(explainRoute(scoped, route), message).toEqual(explainRoute(whole, route));
       }
