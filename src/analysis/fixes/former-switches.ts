@@ -77,12 +77,12 @@ export function sharesSubnet(port: LogicalRouterPort, networks: readonly string[
 
 /** Lists the ports of any transit switch that are in the same subnet as `port`. */
 export function listBindingsInSubnet(
-  { icSb, icNbIndexes }: ZoneView,
+  { icSbIndexes, icNbIndexes }: ZoneView,
   port: LogicalRouterPort,
 ): PortBinding[] {
-  return [...icSb.Port_Binding].filter(
-    ({ address, transit_switch: name }) =>
-      icNbIndexes.transitSwitchByName.has(name) && sharesSubnet(port, address.split(" ").slice(1)),
+  const bindings = port.networks.flatMap((network) => icSbIndexes.portBySubnet.find(networkKey(network)));
+  return [...new Set(bindings)].filter(({ transit_switch: name }) =>
+    icNbIndexes.transitSwitchByName.has(name),
   );
 }
 

@@ -11,7 +11,6 @@ import {
   ADVERTISE_OPTION,
   LEARN_OPTION,
   NO_DYNAMIC_LEARNING_OPTION,
-  REATTACHED_KEY,
   ROUTER_PORT_OPTION,
   TRANSIT_SWITCH_KEY,
   TUNNEL_KEY_OPTION,
@@ -37,8 +36,6 @@ export interface AttachmentSpec {
    * that connects the router to the transit switch counts.
    */
   readonly isNamed?: boolean;
-  /** The value of `REATTACHED_KEY`, if the port returns to a recreated switch together with the switch's other ports. */
-  readonly origin?: string | undefined;
   /** Addresses in CIDR notation; null to keep the current ones. */
   readonly networks: readonly string[] | null;
   /**
@@ -190,11 +187,6 @@ export function ensureAttachment(txn: NbTransaction, spec: AttachmentSpec): Atta
     txn.removeKey("Logical_Switch_Port", switchPort, "external_ids", WITHDRAWN_KEY.name);
     txn.update("Logical_Switch_Port", switchPort, { enabled: null });
   }
-  if (spec.origin !== undefined)
-    txn.setKey("Logical_Switch_Port", switchPort, "external_ids", REATTACHED_KEY.name, spec.origin);
-  // The mark of a withdrawn port refers to an even earlier switch.
-  else if (isWithdrawn && REATTACHED_KEY.has(known?.switch))
-    txn.removeKey("Logical_Switch_Port", switchPort, "external_ids", REATTACHED_KEY.name);
   const isNew = known === undefined || isWithdrawn;
   if (spec.networks !== null) txn.update("Logical_Router_Port", routerPort, { networks: spec.networks });
   if (spec.mac !== null) txn.update("Logical_Router_Port", routerPort, { mac: spec.mac });

@@ -1,5 +1,4 @@
 import { datumEquals } from "ovsdb-client-ts";
-import { findCommonOrigin } from "#analysis/fixes/leftover-ports";
 import { listTransitSwitchPorts } from "#core/model/index";
 import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import { PreconditionError } from "#core/model/tables/database-edit";
@@ -67,22 +66,17 @@ export async function planSwitchAttach(
   const routeWarnings =
     routes && (ports === undefined || isWithdrawn) ? await findRouteOptionWarnings(context) : [];
   const state = session.deployment().loadedZones.get(zone);
-  const routeOptions = buildRouteOptions(options);
-  // Other addresses or filters would not restore the earlier connection.
-  const isAsBefore = addresses.length === 0 && routeOptions.size === 0;
-  const leftover = isAsBefore ? state?.view.nb.Logical_Router_Port.get(existing?._uuid) : undefined;
   const desired: AttachmentSpec = {
     router: router.name,
     transitSwitch: ts,
     routerPort,
     isNamed: ports !== undefined,
     switchPort,
-    origin: state && leftover && findCommonOrigin(session.deployment(), state.view, leftover, ts),
     networks: addresses.length === 0 && existing !== undefined ? null : networks,
     mac,
     gateways: gateways.length > 0 ? gateways : null,
     suggested: session.suggestGateways(zone),
-    options: routeOptions,
+    options: buildRouteOptions(options),
     routes: routes && routeWarnings.length === 0,
     requestsKey: state !== undefined && detectController(state).kind === "ovn-ic-tools",
   };

@@ -123,6 +123,9 @@ export function createIcSbIndexes(
     ),
     portByZone: tables.Port_Binding.index("availability_zone"),
     portByAddress: tables.Port_Binding.indexBy("address", (row) => hostKeys([row.address])),
+    portBySubnet: tables.Port_Binding.indexBy("subnet", (row) => [
+      ...new Set(row.address.split(" ").slice(1).map(networkKey)),
+    ]),
     portByRouter: tables.Port_Binding.indexBy("router-id", (row) => PORT_ROUTER_KEY.get(row)),
     portByRouterAndSwitch: tables.Port_Binding.indexBy("router-id and switch", (row) => {
       const router = PORT_ROUTER_KEY.get(row);

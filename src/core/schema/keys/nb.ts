@@ -96,11 +96,6 @@ const switchPortIds = defineColumn<LogicalSwitchPort, "external_ids">("external_
 export const ENCAP_MARKER_KEY = switchPortIds.string("ic-encap-ip");
 /** Marks a port that the controller has withdrawn. The value is the UUID of the port's deleted Transit_Switch. */
 export const WITHDRAWN_KEY = switchPortIds.string("interconn-withdrawn", "changes-forwarding");
-/**
- * Marks a port that `attach` has returned to a recreated switch. The value is the UUID of the deleted Transit_Switch,
- * or `unknown`.
- */
-export const REATTACHED_KEY = switchPortIds.string("interconn-reattached");
 /** The name that OpenStack shows for the port. Neutron writes it. */
 export const NEUTRON_PORT_NAME_KEY = switchPortIds.string("neutron:port_name");
 

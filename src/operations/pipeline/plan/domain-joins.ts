@@ -11,12 +11,9 @@
  *
  * The last three count even if no packet or route is affected, because the tenants may have no networks yet, or
  * may be in zones that were not read.
- *
- * A port that returns to a recreated switch links no private switches if the switch has only its former ports.
  */
 
 import { formatIdentity } from "#analysis/doctor/index";
-import { listRestoredSwitches } from "#analysis/fixes/leftover-ports";
 import type { RouterPair } from "#analysis/reachability/index";
 import { joinKey } from "#core/model/index";
 import { WITHDRAWN_KEY } from "#core/schema/keys/index";
@@ -114,12 +111,7 @@ export function findDomainJoins(
     (pair) => isOpened(pair) && !routedByKey.has(getKey(pair)),
   );
   const isIntended = (pair: RouterPair) => isIntendedPair(after, [pair.from, pair.to], () => pair.networks);
-  const restored = listRestoredSwitches(before, after);
-  const hasRestored = (transits: readonly string[]) => transits.some((name) => restored.includes(name));
-  const isRestored = ({ from, to }: RouterPair) =>
-    [from, to].some((router) => hasRestored(listNearestTransits(after, router)));
   const links = findLinkedTenants(before, after, routed)
-    .filter((domains) => !hasRestored(domains.flatMap(listTransits)))
     .map((domains) => describeLink(before, domains))
     .filter(({ causes }) => !opened.some(causes) || !opened.filter(causes).every(isIntended));
   const configured = [...links, ...findOpenTagPorts(before, after, recovering)];
@@ -128,8 +120,7 @@ export function findDomainJoins(
   const traced = [...opened, ...permitted]
     .filter((pair) => !isExplained(pair))
     .flatMap((pair) => {
-      const ofSwitches = isRestored(pair) ? null : findSeparateSwitches(before, after, pair);
-      const join = ofSwitches ?? findSeparateTenants(before, after, pair);
+      const join = findSeparateSwitches(before, after, pair) ?? findSeparateTenants(before, after, pair);
       if (join === null || isIntended(pair)) return [];
       const barrier = pair.findBarrier();
       if (barrier === "fault" || (barrier === "other" && join.kind !== "private-switches")) return [];

@@ -7,7 +7,6 @@ import { detachRouter } from "#operations/attach/detach-router";
 import type { AttachRouterSpec } from "#operations/attach/router-spec";
 import type { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
-import { setRouterPort } from "#test/harness/analysis/fixture-mutations";
 import { addNetwork } from "#test/unit/analysis/doctor/tenant-fixture";
 import type { PlannedDeployment } from "./planned-deployment.ts";
 import { addRouter, addTransitSwitch, usePlannedDeployments } from "./planned-deployment.ts";
@@ -16,7 +15,6 @@ const createDeployment = usePlannedDeployments();
 
 type Zone = 1 | 2;
 const OLD_SWITCH = "11111111-1111-4111-8111-111111111111";
-const OLDER_SWITCH = "22222222-2222-4222-8222-222222222222";
 const REFUSED_JOIN = { code: "refused", result: { plan: { domainJoins: [{ kind: "private-switches" }] } } };
 
 /** Leaves the rows of a zone that has processed the deletion. */
@@ -26,13 +24,11 @@ const lose = (n: Zone) => (fixture: DeploymentFixture) =>
     .drop(`az${n}.nb`, "Logical_Switch_Port", "ts1-az1", "ts1-az2");
 
 /** Leaves the rows of a zone that has missed the deletion. */
-const withdraw =
-  (n: Zone, former = OLD_SWITCH) =>
-  (fixture: DeploymentFixture) =>
-    fixture.set(`az${n}.nb`, "Logical_Switch_Port", `ts1-az${n}`, {
-      enabled: false,
-      external_ids: { "interconn-withdrawn": former },
-    });
+const withdraw = (n: Zone) => (fixture: DeploymentFixture) =>
+  fixture.set(`az${n}.nb`, "Logical_Switch_Port", `ts1-az${n}`, {
+    enabled: false,
+    external_ids: { "interconn-withdrawn": OLD_SWITCH },
+  });
 
 function addEnds(fixture: DeploymentFixture): void {
   for (const n of [1, 2] as const) {
@@ -83,45 +79,25 @@ test.each<[string, Zone[], FixtureMutation[]]>([
   ["a lost and a withdrawn port", [1, 2], [lose(1), withdraw(2)]],
   ["a lost and a withdrawn port", [2, 1], [lose(1), withdraw(2)]],
   ["withdrawn ports", [1, 2], [withdraw(1), withdraw(2)]],
-])("attach restores %s in the order %j without a waiver", async (_title, order, mutations) => {
-  const deployment = await createRecreated(...mutations);
-  for (const n of order) {
+])(
+  "attach restores %s in the order %j, and only the join needs a waiver",
+  async (_title, order, mutations) => {
+    const deployment = await createRecreated(...mutations);
+    const [first, second] = order as [Zone, Zone];
     expect(computeStatus(deployment.state).state).toBe("failed");
-    expect(listFixes(deployment, n) ?? []).not.toContain("detach");
-    const { errors, plan } = await attach(deployment, getLink(n));
-    expect({ errors, joins: plan.domainJoins }).toEqual({ errors: [], joins: [] });
-  }
-  const learned = [...deployment.getView("az1").nb.Logical_Router_Static_Route];
-  expect(learned.map(({ nexthop }) => nexthop)).toContain("169.254.100.2");
-});
-
-test("attach needs a waiver if the ports are from different deleted switches", async () => {
-  const deployment = await createRecreated(withdraw(1), withdraw(2, OLDER_SWITCH));
-  await attach(deployment, getLink(1));
-  await expect(attach(deployment, getLink(2))).rejects.toMatchObject(REFUSED_JOIN);
-});
-
-test("attach needs a waiver if it changes the address of the leftover port", async () => {
-  const deployment = await createRecreated(lose(1), lose(2));
-  await attach(deployment, getLink(1));
-  await expect(attach(deployment, { ...getLink(2), addresses: ["169.254.100.7/24"] })).rejects.toMatchObject(
-    REFUSED_JOIN,
-  );
-});
-
-test("attach needs a waiver if the leftover ports are in different subnets", async () => {
-  const moveSubnet = setRouterPort(2, "lr2-ts1", { networks: ["169.254.200.2/24"] });
-  const deployment = await createRecreated(withdraw(1), withdraw(2), moveSubnet);
-  await attach(deployment, getLink(1));
-  await expect(attach(deployment, getLink(2))).rejects.toMatchObject(REFUSED_JOIN);
-});
-
-test("attach needs a waiver if the other port is in a peer", async () => {
-  const deployment = await createRecreated(lose(1), lose(2));
-  await attach(deployment, getLink(2));
-  deployment.configuredZones = ["az1"];
-  await expect(attach(deployment, getLink(1))).rejects.toMatchObject(REFUSED_JOIN);
-});
+    expect(listFixes(deployment, first) ?? []).not.toContain("detach");
+    expect((await attach(deployment, getLink(first))).errors).toEqual([]);
+    expect(computeStatus(deployment.state).state).toBe("failed");
+    // The same rows result if the two routers belong to tenants that have used the name one after the other.
+    await expect(attach(deployment, getLink(second))).rejects.toMatchObject(REFUSED_JOIN);
+    const { errors } = await deployment.run((session, options) =>
+      attachRouter(session, getLink(second), { ...options, allow: ["join-domains"] }),
+    );
+    expect(errors).toEqual([]);
+    const learned = [...deployment.getView("az1").nb.Logical_Router_Static_Route];
+    expect(learned.map(({ nexthop }) => nexthop)).toContain("169.254.100.2");
+  },
+);
 
 test("if the new switch has a new port, the router can be detached, and keeping it needs a waiver", async () => {
   const deployment = await createRecreated(lose(1), lose(2));

@@ -8,7 +8,6 @@ import {
   listRecordedSwitches,
   sharesSubnet,
 } from "#analysis/fixes/former-switches";
-import { findCommonOrigin } from "#analysis/fixes/leftover-ports";
 import { nbCommand } from "#analysis/fixes/nb-writes";
 import type { ExcusableFinding, SimulatedChange } from "#analysis/fixes/simulated-change";
 import { createFaultId } from "#core/model/diagnostics/faults";
@@ -98,7 +97,7 @@ export const zoneWithoutPort = defineCheck({
           (isCutOff ? ", so the router cannot reach other zones" : effect),
         rows: [routerPortRef(port)],
         faults: [createFaultId("no-switch-port", name, port._uuid)],
-        fix: suggestFixes(deployment, zone, router, port, transitSwitch),
+        fix: suggestFixes(zone, router, port, transitSwitch),
       };
     }
   },
@@ -143,7 +142,6 @@ function listBindingTransits(deployment: DeploymentState, binding: PortBinding):
  * ports, another tenant may have reused the name.
  */
 function suggestFixes(
-  deployment: DeploymentState,
   zone: LoadedZone,
   router: LogicalRouter,
   port: LogicalRouterPort,
@@ -152,10 +150,10 @@ function suggestFixes(
   const condition = "the router should be attached to this transit switch";
   const attach = { ...attachFix(zone, router, port, formerSwitch ?? "SWITCH"), condition };
   if (formerSwitch !== undefined) {
-    const isSameTenant =
+    const isSafe =
       listRecordedSwitches(zone.view, router, port).includes(formerSwitch) ||
-      findCommonOrigin(deployment, zone.view, port, formerSwitch) !== undefined;
-    if (isSameTenant) return [attach];
+      zone.view.icSbIndexes.portBySwitch.find(formerSwitch).length === 0;
+    if (isSafe) return [attach];
     return [
       { ...attach, condition: `router ${router.name} is meant to reach the other ports of ${formerSwitch}` },
       {
