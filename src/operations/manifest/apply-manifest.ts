@@ -221,11 +221,11 @@ function buildRequest(
   errors.push(findReplacedManifests(deployment, shared, obsolete));
   errors.push(findStrandedAddresses(deployment, allocation, prune ? obsolete : []));
   const adoption = adopt ? planAdoption(deployment, claims, zones) : null;
+  const owned = selectOwnedClaims(claims, adopt);
+  if (options.dryRun) warnings.push(findUnmanagedOptions(deployment, requests, owned));
   warnings.push(adoption?.warnings ?? findUnownedObjects(claims));
   if (prune) warnings.push(findUnusedNames(deployment, manifests));
   warnings.push(allocation.warnings, describeOtherOwners(otherOwners, selected));
-  const owned = selectOwnedClaims(claims, adopt);
-  if (options.dryRun) warnings.push(findUnmanagedOptions(deployment, requests, owned));
   const { locate } = options;
   const drift = findDrift({
     deployment,

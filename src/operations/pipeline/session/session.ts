@@ -436,8 +436,11 @@ export class ChangeSession {
       const reason = cause?.message ?? `no response within ${this.timeout / 1000} s`;
       const label = zone === null ? null : this.#endpoints.zones[zone]?.name;
       const owner = zone === null ? "" : label == null ? " of the local zone" : ` of zone ${label}`;
-      const failure = this.#stored === undefined ? "cannot read" : "the stored rows lack";
-      throw new ProblemError(`${failure} ${SCHEMAS[database].name}${owner}: ${reason}`, {
+      const failure =
+        this.#stored === undefined
+          ? `cannot read ${SCHEMAS[database].name}`
+          : `the stored rows lack ${DATABASE_LABELS[database]}`;
+      throw new ProblemError(`${failure}${owner}: ${reason}`, {
         code: cause === null ? "timeout" : getConnectionErrorCode(reason),
         hints: listRemoteHints(findEndpoint(this.#endpoints, replicated), reason),
         ...(cause && { cause }),
