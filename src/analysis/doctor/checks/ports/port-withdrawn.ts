@@ -16,7 +16,6 @@ export const portWithdrawn = defineCheck({
   subject: "interconnection",
   severity: "error",
   title: "a port belongs to a deleted transit switch whose name was reused",
-  requires: [],
   // A simulation does not update the switch's record, so each port that it registers would appear to be left over.
   inChange: { validation: "skip", find: findUnsafeJoins },
   *findIn(zone, planned, deployment, check) {

@@ -12,6 +12,7 @@ import { formatJsonOutput } from "#commands/shared/json-output";
 import type { HttpRequest } from "#daemon/http-request";
 import type { HttpResponse } from "#daemon/http-server";
 import { sendResponse, textResponse } from "#daemon/http-server";
+import { addOwners } from "#operations/inventory/topology-owners";
 import { EventHistory } from "./event-history.ts";
 import type { ResultsApi } from "./results-api.ts";
 import { RESULT_PATHS } from "./results-api.ts";
@@ -138,7 +139,7 @@ export class WebUi {
     const startedAt = performance.now();
     const pause = Math.min(duration * PAUSE_FACTOR, MAX_PAUSE_MS);
     if (startedAt < finishedAt + pause || duration > this.#monitor.maxBlockingMs) return null;
-    const topology = buildMonitorTopology(report);
+    const topology = addOwners(report.deployment, buildMonitorTopology(report));
     const event = this.#history.updateTopology(topology);
     if (event !== null) this.#subscribers.broadcast(event);
     this.#lastBuild = { finishedAt: performance.now(), duration: performance.now() - startedAt };
