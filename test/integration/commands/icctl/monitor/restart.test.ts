@@ -120,11 +120,14 @@ test("the controller and ovn-northd are not reported as stopped while they recon
   const healthy = await readStates();
   const clients = [...processes].filter(([name]) => /^az1\/.*(northd|ic)$/.test(name)).map(([, own]) => own);
   expect(clients).toHaveLength(2);
-  // A paused process stands for one whose reconnection backoff has not expired.
+  // A paused process stands for one whose reconnection backoff has not expired. A probe during the outage would
+  // rightly report the controller as frozen, because it does not respond through IC-SB, so the monitor pauses too.
+  process.kill(Number(monitor.pid), "SIGSTOP");
   for (const client of clients) client.kill("SIGSTOP");
   onTestFinished(() => clients.forEach((client) => void client.kill("SIGCONT")));
   await processes.get("az1/sb")?.stop();
   await processes.get("az1/sb")?.start();
+  process.kill(Number(monitor.pid), "SIGCONT");
   const readTime = async () => (await monitor.read("ovn_ic_analysis_timestamp_seconds"))[""] ?? 0;
   const [returnedAt, seen] = [Date.now() / 1000, new Set<string>()];
   await waitUntil(async () => {
