@@ -6,15 +6,15 @@
 import type { ActivityEntry, Topology } from "#analysis/topology/model";
 import { EventLog } from "./components/event-log.ts";
 import { renderLink } from "./components/link.ts";
-import { withdrawZoneStates } from "./components/liveness.ts";
+import { abbreviateNotice, PageNotice } from "./components/page-notice.ts";
 import { SearchBox } from "./components/search-box.ts";
 import { initTheme, toggleTheme } from "./components/theme.ts";
 import { HEALTH_ICONS } from "./components/zone-checks.ts";
 import type { Diagram } from "./draw/diagram.ts";
 import { NARROW_SCREEN } from "./draw/diagram.ts";
-import { withdrawVerdicts } from "./model/paths.ts";
+import type { Freshness } from "./model/freshness.ts";
+import { getWithdrawalReason, withdrawVerdicts } from "./model/freshness.ts";
 import { TopologySearch } from "./model/search.ts";
-import { withdrawTenantStates } from "./model/tenants.ts";
 import { TopologyIndex } from "./model/topology-index.ts";
 import type { ViewLocation } from "./model/view-location.ts";
 import {
@@ -23,27 +23,21 @@ import {
   OVERVIEW_LOCATION,
   parseLocationHash,
 } from "./model/view-location.ts";
+import { recordScrollPositions, restoreScrollPosition } from "./scroll-memory.ts";
 import { h, icon, iconButton } from "./util/dom.ts";
-import { formatUtcDate } from "./util/format.ts";
 import { buildView } from "./views/registry.ts";
 import type { WebView } from "./views/view.ts";
-
-/** Replaces the verdict while a live page receives no updates, because the last verdict may be outdated. */
-const DISCONNECTED_VERDICT: Topology["verdict"] = {
-  state: "unknown",
-  text: "Status unknown: not connected to the monitor",
-};
 
 export class WebApp {
   readonly #search = new SearchBox();
   readonly #main = h("main", { id: "main" });
-  readonly #footer = h("footer");
+  readonly #notice = new PageNotice();
   readonly #eventLog = new EventLog();
   readonly #saveButton = iconButton("save", "Save diagram as SVG", () => this.#saveDiagram());
   #topologyIndex: TopologyIndex | null = null;
-  /** The most recent topology, as it was received. */
-  #topology: Topology | null = null;
-  #isDisconnected = false;
+  /** The most recent topology, as it was received, and the reason why its verdicts are withdrawn. */
+  #shown: { readonly topology: Topology; readonly withdrawal: string | null } | null = null;
+  #titlePrefix: string | null = null;
   #view: WebView | null = null;
   #sections: readonly RenderedSection[] = [];
 
@@ -62,19 +56,27 @@ export class WebApp {
       icon("zones"),
       "Interconnection",
     );
+    const skip = h("a", { class: "skip", href: "#main" }, "Skip to content");
+    skip.addEventListener("click", (event) => {
+      // Following the link would change the fragment, which selects the view.
+      event.preventDefault();
+      this.#focusTitle();
+    });
     root.append(
-      h("a", { class: "skip", href: "#main" }, "Skip to content"),
+      skip,
       h("header", {}, home, this.#search.element, h("div", { class: "buttons" }, this.#saveButton, theme)),
+      this.#notice.element,
       this.#main,
-      this.#footer,
+      renderFooter(),
     );
+    recordScrollPositions();
     initTheme(() => this.#render());
     NARROW_SCREEN.addEventListener("change", () => this.#render());
     this.#watchWindowWidth();
     addEventListener("hashchange", () => {
       this.#render();
-      scrollTo(0, 0);
-      this.#main.querySelector<HTMLElement>("h1")?.focus({ preventScroll: true });
+      restoreScrollPosition();
+      this.#focusTitle({ preventScroll: true });
     });
     addEventListener("keydown", (event) => this.#onKey(event));
     // Print the diagram as SVG, because the resolution of a canvas is too low.
@@ -100,20 +102,33 @@ export class WebApp {
     });
   }
 
-  /** Renders a topology from scratch. */
-  show(topology: Topology): void {
-    this.#setTopology(topology);
-    this.#render();
+  #focusTitle(options?: FocusOptions): void {
+    this.#main.querySelector<HTMLElement>("h1")?.focus(options);
+  }
+
+  /** Shows a topology, without its verdicts if they may no longer hold. An unchanged topology is not rendered again. */
+  show(topology: Topology, freshness: Freshness): void {
+    const [before, withdrawal] = [this.#shown, getWithdrawalReason(freshness)];
+    this.#notice.update(topology, freshness);
+    if (before?.topology === topology && before.withdrawal === withdrawal) return;
+    this.#shown = { topology, withdrawal };
+    this.#titlePrefix = abbreviateNotice(topology, freshness);
+    const index = new TopologyIndex(withdrawal === null ? topology : withdrawVerdicts(topology, withdrawal));
+    this.#topologyIndex = index;
+    this.#search.search = new TopologySearch(index);
+    if (before !== null) this.#update(index);
+    else {
+      this.#render();
+      restoreScrollPosition();
+    }
   }
 
   /**
    * Re-renders only the sections that changed. The other sections keep their state, such as which groups are
    * expanded and how the diagram is positioned.
    */
-  update(topology: Topology): void {
-    this.#setTopology(topology);
-    if (this.#topologyIndex === null) return;
-    const view = buildView(this.#topologyIndex, this.#location);
+  #update(index: TopologyIndex): void {
+    const view = buildView(index, this.#location);
     const sections = this.#buildSections(view);
     if (describeLayout(view) !== describeLayout(this.#view)) {
       const top = scrollY;
@@ -121,7 +136,7 @@ export class WebApp {
       scrollTo(0, top);
       return;
     }
-    document.title = formatDocumentTitle(view);
+    this.#setDocumentTitle(view);
     const { diagram } = view;
     this.#sections = this.#sections.map((old, i) => {
       const section = sections[i];
@@ -149,47 +164,6 @@ export class WebApp {
     this.#eventLog.add(events);
   }
 
-  /** Sets whether the event stream is connected. */
-  set connected(isConnected: boolean) {
-    this.#eventLog.connected = isConnected;
-    if (this.#isDisconnected !== isConnected) return;
-    this.#isDisconnected = !isConnected;
-    if (this.#topology !== null) this.update(this.#topology);
-  }
-
-  #setTopology(topology: Topology): void {
-    this.#topology = topology;
-    this.#topologyIndex = new TopologyIndex(
-      this.#isDisconnected
-        ? {
-            ...topology,
-            state: "unknown",
-            verdict: DISCONNECTED_VERDICT,
-            causes: [],
-            violatedAssertions: [],
-            nextSteps: [],
-            zones: withdrawZoneStates(topology.zones),
-            tenants: withdrawTenantStates(topology.tenants),
-            destinations: withdrawVerdicts(topology.destinations),
-          }
-        : topology,
-    );
-    this.#search.search = new TopologySearch(this.#topologyIndex);
-    const { timestamp } = topology;
-    this.#footer.replaceChildren(
-      ...(timestamp === null ? [] : [h("span", {}, `As of ${formatUtcDate(timestamp)}`)]),
-      renderLink({ view: "findings", code: null }, "Findings"),
-      h(
-        "span",
-        { class: "keys" },
-        h("kbd", {}, "/"),
-        " to search, ",
-        h("kbd", {}, "Esc"),
-        " to go up, arrow keys to move",
-      ),
-    );
-  }
-
   get #diagram(): Diagram | null {
     return this.#view?.diagram ?? null;
   }
@@ -205,7 +179,7 @@ export class WebApp {
     const { diagram } = view;
     this.#view = view;
     this.#saveButton.hidden = diagram === null;
-    document.title = formatDocumentTitle(view);
+    this.#setDocumentTitle(view);
     this.#sections = this.#buildSections(view);
     const elements = this.#sections.map(({ element }) => element);
     const lead = h(
@@ -214,7 +188,7 @@ export class WebApp {
       h("div", {}, ...elements.splice(0, 2)),
       diagram && (elements.shift() ?? null),
     );
-    const events = this.#location.view === "overview" ? [this.#eventLog.element] : [];
+    const events = this.#isLive && this.#location.view === "overview" ? [this.#eventLog.element] : [];
     this.#main.replaceChildren(lead, ...events, h("div", { class: "details" }, ...elements));
     diagram?.mount();
   }
@@ -251,6 +225,10 @@ export class WebApp {
       ...(diagram === null ? [] : [toSection(diagram.element, () => diagram.toSvg())]),
       ...parts.flatMap((part) => (part instanceof Element ? [toSection(part)] : [])),
     ];
+  }
+
+  #setDocumentTitle({ title }: WebView): void {
+    document.title = [this.#titlePrefix ?? [], title, "OVN Interconnection"].flat().join(" – ");
   }
 
   #saveDiagram(): void {
@@ -294,8 +272,10 @@ function describeLayout(view: WebView | null): string {
   return [Boolean(view?.summary), Boolean(view?.diagram), view?.sections.filter(Boolean).length].join();
 }
 
-function formatDocumentTitle({ title }: WebView): string {
-  return `${title} – OVN Interconnection`;
+function renderFooter(): HTMLElement {
+  const keys = [h("kbd", {}, "/"), " to search, ", h("kbd", {}, "Esc"), " to go up, arrow keys to move"];
+  const findings = renderLink({ view: "findings", code: null }, "Findings");
+  return h("footer", {}, findings, h("span", { class: "keys" }, ...keys));
 }
 
 /** Returns a key that identifies an element across re-renders. */

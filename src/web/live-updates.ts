@@ -1,47 +1,113 @@
-/** Applies server-sent events to a live page. */
+/**
+ * Keeps a live page current. The page opens the event stream, reads the events that it has missed, and closes the
+ * stream again. A browser allows only six connections to a server, so tabs that each kept a stream open would block
+ * all further tabs and reloads.
+ */
 
 import type { PatchOperation } from "#analysis/topology/json-patch";
 import { applyPatch } from "#analysis/topology/json-patch";
-import type { ActivityEntry, Topology } from "#analysis/topology/model";
+import type { ActivityEntry, Confirmation, Topology } from "#analysis/topology/model";
 import type { WebApp } from "./app.ts";
-import { readLiveEventId } from "./model/embedded-data.ts";
+import type { Freshness } from "./model/freshness.ts";
 
-/** Delay before reconnecting after the server rejects the event stream. */
-const RECONNECT_DELAY_MS = 10_000;
+const POLL_INTERVAL_MS = 1000;
+/** The pause after the server has rejected a request, for example because the token has changed. */
+const REJECTION_DELAY_MS = 10_000;
+/** The page is not connected if the last response is older than this. A large analysis can delay a response. */
+const MAX_SILENCE_MS = 30_000;
+/** A tab pauses after it has been hidden for this long. After five minutes, browsers stop running its timers on time. */
+const MAX_HIDDEN_MS = 240_000;
 
-/**
- * Subscribes to updates if the page is live. `topology` is the initial topology that is embedded in the page.
- */
-export function startLiveUpdates(document: Document, topology: Topology, app: WebApp): void {
-  const since = readLiveEventId(document);
-  if (since !== null) subscribeToEvents(topology, since, app);
-}
+/** Passes the topology and its freshness to the page. */
+export class LiveUpdates {
+  readonly #app: WebApp;
+  #topology: Topology;
+  #lastEventId: string;
+  #freshness: Freshness;
+  #request: { readonly events: EventSource; readonly startedAt: number } | null = null;
+  #nextRequestAt = 0;
+  /** On the system clock, because the monotonic clock stops while the computer is suspended. */
+  #respondedAt = new Date();
+  #visibleAt = performance.now();
 
-function subscribeToEvents(topology: Topology, since: string, app: WebApp): void {
-  let current = topology;
-  let last = since;
-  const events = new EventSource(`api/v1/events?since=${encodeURIComponent(last)}`);
-  // Event payloads are not validated, because they come from the server that rendered this page.
-  const on = <T>(name: string, handler: (data: T) => void) =>
-    events.addEventListener(name, ({ data, lastEventId }: MessageEvent<string>) => {
-      last = lastEventId || last;
-      handler(JSON.parse(data) as T);
+  /** @param eventId the ID of the last event that `topology` includes */
+  constructor(app: WebApp, topology: Topology, eventId: string) {
+    this.#app = app;
+    this.#topology = topology;
+    this.#lastEventId = eventId;
+    this.#freshness = { state: "connecting", confirmedAt: topology.timestamp };
+  }
+
+  /** Starts to poll. The page is first rendered with the first response, or after one interval without it. */
+  start(): void {
+    this.#poll();
+    setInterval(() => this.#tick(), POLL_INTERVAL_MS);
+    document.addEventListener("visibilitychange", () => this.#tick());
+  }
+
+  #tick(): void {
+    const now = performance.now();
+    if (!document.hidden) this.#visibleAt = now;
+    if (now - this.#visibleAt > MAX_HIDDEN_MS) {
+      this.#endRequest();
+      this.#withdraw("paused");
+      return;
+    }
+    if (now - (this.#request?.startedAt ?? now) > MAX_SILENCE_MS) this.#endRequest();
+    const { state } = this.#freshness;
+    if (state === "paused") this.#respondedAt = new Date();
+    if (Math.abs(Date.now() - this.#respondedAt.getTime()) > MAX_SILENCE_MS) this.#withdraw("disconnected");
+    else if (state === "paused" || state === "connecting") this.#withdraw("connecting");
+    if (this.#request === null && now >= this.#nextRequestAt) this.#poll();
+  }
+
+  #poll(): void {
+    const events = new EventSource(`api/v1/events?since=${encodeURIComponent(this.#lastEventId)}`);
+    this.#request = { events, startedAt: performance.now() };
+    // Only the last event of a response has an ID, so nothing is applied until that event arrives.
+    const patches: (readonly PatchOperation[])[] = [];
+    const activity: ActivityEntry[] = [];
+    // Event payloads are not validated, because they come from the server that rendered this page.
+    const on = <T>(name: string, handler: (data: T, id: string) => void) =>
+      events.addEventListener(name, ({ data, lastEventId }: MessageEvent<string>) =>
+        handler(JSON.parse(data) as T, lastEventId),
+      );
+    on<readonly PatchOperation[]>("topology", (patch) => patches.push(patch));
+    on<readonly ActivityEntry[]>("activity", (entries) => activity.push(...entries));
+    on<Confirmation>("current", ({ confirmedAt, isOutdated }, id) => {
+      this.#endRequest();
+      [this.#lastEventId, this.#respondedAt] = [id, new Date()];
+      // The patch changes the topology in place, but the page renders only a new object.
+      if (patches.length > 0)
+        this.#topology = { ...(applyPatch(this.#topology, patches.flat()) as Topology) };
+      this.#show({ state: isOutdated ? "outdated" : "live", confirmedAt });
+      this.#app.appendEvents(activity);
     });
-  on<readonly PatchOperation[]>("topology", (patch) => {
-    current = applyPatch(current, patch) as Topology;
-    app.update(current);
-  });
-  on<readonly ActivityEntry[]>("activity", (entries) => app.appendEvents(entries));
-  // Reload the page, because the server has restarted or no longer has the events that this page missed.
-  on("stale", () => location.reload());
-  events.addEventListener("open", () => {
-    app.connected = true;
-  });
-  events.addEventListener("error", () => {
-    app.connected = false;
-    // Reconnect manually only if the EventSource is CLOSED. In any other state, the browser reconnects
-    // automatically.
-    if (events.readyState === EventSource.CLOSED)
-      setTimeout(() => subscribeToEvents(current, last, app), RECONNECT_DELAY_MS);
-  });
+    // The server has restarted, possibly as another release, or no longer has the events that this page missed.
+    on("stale", () => {
+      this.#endRequest(MAX_SILENCE_MS);
+      this.#withdraw("connecting");
+      location.reload();
+    });
+    events.addEventListener("error", () => {
+      this.#endRequest(events.readyState === EventSource.CLOSED ? REJECTION_DELAY_MS : 0);
+      this.#withdraw("disconnected");
+    });
+  }
+
+  #endRequest(pause = 0): void {
+    this.#request?.events.close();
+    this.#request = null;
+    this.#nextRequestAt = performance.now() + pause;
+  }
+
+  #withdraw(state: "connecting" | "disconnected" | "paused"): void {
+    const since = state === "disconnected" ? this.#respondedAt.toISOString() : undefined;
+    this.#show({ state, confirmedAt: this.#freshness.confirmedAt, since });
+  }
+
+  #show(freshness: Freshness): void {
+    this.#freshness = freshness;
+    this.#app.show(this.#topology, freshness);
+  }
 }

@@ -1,14 +1,15 @@
 /** The entry point of the web UI. */
 
 import { WebApp } from "./app.ts";
-import { startLiveUpdates } from "./live-updates.ts";
+import { LiveUpdates } from "./live-updates.ts";
 import { readEmbeddedTopology, readLiveEventId } from "./model/embedded-data.ts";
 
-const app = new WebApp(document.body, readLiveEventId(document) !== null);
+const eventId = readLiveEventId(document);
+const app = new WebApp(document.body, eventId !== null);
 readEmbeddedTopology(document).then(
   (topology) => {
-    app.show(topology);
-    startLiveUpdates(document, topology, app);
+    if (eventId === null) app.show(topology, { state: "exported", confirmedAt: topology.timestamp });
+    else new LiveUpdates(app, topology, eventId).start();
   },
   (error: unknown) => {
     document.body.append(

@@ -3,6 +3,7 @@
 import { DATABASE_LABELS } from "#core/model/index";
 import { formatAllOf, formatCountedNoun } from "#core/util/counted-noun";
 import { formatNameList, MAX_LISTED_NAMES } from "#core/util/summarize-names";
+import { upperFirst } from "#core/util/upper-first";
 import { isAbsentDatabase } from "#deployment/state/database-dump";
 import { nameZone, UNNAMED_ZONE } from "#deployment/state/deployment-state";
 import type { Degradation } from "../doctor/index.ts";
@@ -167,7 +168,6 @@ function joinClauses(clauses: readonly Clause[]): string {
 }
 
 const lowerFirst = (text: string) => text.charAt(0).toLowerCase() + text.slice(1);
-const upperFirst = (text: string) => text.charAt(0).toUpperCase() + text.slice(1);
 
 function createSentence(topic: Clause["topic"], text: string): Clause {
   return { topic, text: upperFirst(text), isCapitalized: true };

@@ -4,14 +4,8 @@ import { usesIpsec } from "#deployment/gateways/tunnels";
 import { listZoneComponents } from "#deployment/liveness/zone-components";
 import { getTenantSelection } from "#deployment/scope/selected-tenants";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import {
-  findView,
-  isLoaded,
-  isPeer,
-  iterateDumps,
-  listUnavailableDatabases,
-} from "#deployment/state/deployment-state";
-import type { DoctorFinding, DoctorReport } from "../doctor/index.ts";
+import { findView, isLoaded, isPeer, iterateDumps } from "#deployment/state/deployment-state";
+import type { DoctorReport } from "../doctor/index.ts";
 import { groupByCause } from "../doctor/index.ts";
 import type { PathGroup } from "../paths/paths.ts";
 import { listSelectedPaths, omitOtherTenants, selectTransitStatuses } from "../status/attribution.ts";
@@ -31,8 +25,8 @@ import { FindingIndex } from "./finding-index.ts";
 import { orderMatrix } from "./matrix-order.ts";
 import type {
   Topology,
-  TopologyCause,
   TopologyGateway,
+  TopologySelection,
   TopologyZone,
   TransitDatapath,
   TransitRoute,
@@ -41,33 +35,48 @@ import { indexTransitStates } from "./model.ts";
 import { buildTransitRoutes } from "./routes.ts";
 import { buildTenants } from "./tenants.ts";
 import { buildTransits } from "./transits.ts";
+import type { SelectedResults } from "./zone-selection.ts";
+import { selectZoneResults } from "./zone-selection.ts";
+import { summarizeZone } from "./zone-summary.ts";
 
-/** Builds the topology of a deployment. `report` must come from `runChecks` on the same deployment state. */
-export function buildTopology(deployment: DeploymentState, report: DoctorReport): Topology {
-  const isNarrowed = getTenantSelection(deployment) !== null;
-  const shown = isNarrowed ? omitOtherTenants(deployment, report) : report;
-  const status = deriveStatus(deployment, shown);
-  const transits = isNarrowed ? selectTransitStatuses(deployment, status.transits) : status.transits;
-  return assembleTopology(deployment, { ...status, transits }, shown.findings, listSelectedPaths(deployment));
+/**
+ * Builds the topology of a deployment. `report` must come from `runChecks` on the same deployment state.
+ *
+ * @param zones restricts the topology to the transit datapaths on which these zones have a port
+ */
+export function buildTopology(
+  deployment: DeploymentState,
+  report: DoctorReport,
+  zones: readonly string[] = [],
+): Topology {
+  const shown = getTenantSelection(deployment) === null ? report : omitOtherTenants(deployment, report);
+  return assembleTopology(deployment, shown, listSelectedPaths(deployment), zones);
 }
 
 /** @internal Builds a topology from the results of an analysis. It decides no state, severity or path verdict. */
 export function assembleTopology(
   deployment: DeploymentState,
-  status: DeploymentStatus,
-  ungrouped: readonly DoctorFinding[],
-  paths: readonly PathGroup[],
+  wholeReport: DoctorReport,
+  allPaths: readonly PathGroup[],
+  selectedZones: readonly string[] = [],
 ): Topology {
-  const findings = groupByCause(deployment, ungrouped);
+  const selected = selectZoneResults(deployment, wholeReport, allPaths, selectedZones);
+  const { report, paths, hasTransit } = selected;
+  const status = deriveSelectedStatus(deployment, selected);
+  const selection = describeSelection(deployment, selectedZones);
+  const unchecked = new Set(report.skipped.flatMap(({ failed, reason }) => (failed ? reason : [])));
+  const findings = groupByCause(deployment, report.findings);
   const findingIndex = new FindingIndex(findings);
   const faults = new Map(
     listTenantFaults(status).map(({ kind, name, state, text }) => [`${kind} ${name}`, { state, text }]),
   );
   const tenants = buildTenants(deployment, status, paths);
-  const transits = buildTransits(deployment, findingIndex).map((transit) => {
-    const fault = faults.get(`transit-${transit.kind} ${transit.name}`);
-    return fault === undefined ? transit : { ...transit, fault };
-  });
+  const transits = buildTransits(deployment, findingIndex)
+    .filter(({ name }) => hasTransit(name))
+    .map((transit) => {
+      const fault = faults.get(`transit-${transit.kind} ${transit.name}`);
+      return fault === undefined ? transit : { ...transit, fault };
+    });
   const shown = selectShownStatus(deployment, status);
   const judged = { ...status, zones: shown.zones };
   const causes = listCauses(judged, findings, paths);
@@ -75,14 +84,16 @@ export function assembleTopology(
     ...buildZone(deployment, zone, findingIndex),
     ...summarizeZone(status, zone, transits, causes),
   }));
-  const { routes, ruleChains } = buildTransitRoutes(deployment, transits);
+  const { routes, ruleChains } = buildTransitRoutes(deployment, transits, hasTransit);
   const timestamps = [...iterateDumps(deployment.dumps)].map(([, dump]) => dump.timestamp).sort();
   return {
     state: shown.state,
     timestamp: timestamps.at(-1) ?? null,
-    verdict: summarizeStatus(judged),
+    ...(selection && { selection }),
+    ...(unchecked.size > 0 && { uncheckedReasons: [...unchecked] }),
+    verdict: summarizeStatus(judged, selection !== null),
     causes,
-    violatedAssertions: listViolatedAssertions(ungrouped),
+    violatedAssertions: listViolatedAssertions(report.findings),
     ...(status.ic.impact && { impact: status.ic.impact }),
     nextSteps: listNextSteps(judged),
     ...arrangeTopology(zones, transits, indexTransitStates(tenants)),
@@ -91,31 +102,28 @@ export function assembleTopology(
     routes: routes.toSorted(byPrefix),
     destinations: buildDestinations(paths),
     findings,
-    unavailable: listUnavailableDatabases(deployment),
+    unavailable: status.unavailable,
   };
 }
 
-function summarizeZone(
-  status: DeploymentStatus,
-  zone: ZoneStatus,
-  transits: readonly TransitDatapath[],
-  causes: readonly TopologyCause[],
-): Pick<TopologyZone, "text" | "nextSteps"> {
-  const attached = transits.filter(({ ports }) => ports.some((port) => port.zone === zone.zone));
-  const names = new Set(attached.map(({ name }) => name));
-  const own = {
+function deriveSelectedStatus(
+  deployment: DeploymentState,
+  { report, hasZone, hasTransit }: SelectedResults,
+): DeploymentStatus {
+  const status = deriveStatus(deployment, report);
+  const isNarrowed = getTenantSelection(deployment) !== null;
+  const transits = isNarrowed ? selectTransitStatuses(deployment, status.transits) : status.transits;
+  return {
     ...status,
-    zones: [zone],
-    // The counts are those of all zones.
-    paths: null,
-    transits: status.transits.filter(({ name, transit }) => names.has(transit ?? name)),
-    detachedRouters: status.detachedRouters.filter(({ name }) => name.startsWith(`${zone.zone}/`)),
+    zones: status.zones.filter(({ zone }) => hasZone(zone)),
+    transits: transits.filter(({ name, transit }) => hasTransit(transit ?? name)),
+    unavailable: status.unavailable.filter(({ zone }) => zone === null || hasZone(zone)),
   };
-  const atFault = causes.flatMap(({ zones, affectedZones }) =>
-    affectedZones.includes(zone.zone) ? zones : [],
-  );
-  const others = status.zones.filter((other) => other !== zone && atFault.includes(other.zone));
-  return { text: summarizeStatus(own).text, nextSteps: listNextSteps({ ...own, zones: [zone, ...others] }) };
+}
+
+function describeSelection({ scope }: DeploymentState, zones: readonly string[]): TopologySelection | null {
+  if (scope === null && zones.length === 0) return null;
+  return { switches: scope?.selector.switches ?? [], routers: scope?.selector.routers ?? [], zones };
 }
 
 function buildZone(

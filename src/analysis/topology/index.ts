@@ -1,6 +1,5 @@
 /** The topology model that is used by `ovn-icctl topology` and the web UI. */
 export { assembleTopology, buildTopology } from "./build-topology.ts";
-export { filterTopology } from "./filter.ts";
 export type {
   ObjectOwner,
   Topology,

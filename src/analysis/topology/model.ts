@@ -199,11 +199,17 @@ export interface ViolatedAssertion {
   readonly text: string;
 }
 
+/** The arguments of `--switch`, `--router` and `--zone`. */
+export type TopologySelection = Readonly<Record<"switches" | "routers" | "zones", readonly string[]>>;
+
 /** The zones, transit switches, transit routers and routes of a deployment. See json-schema/topology.json. */
 export interface Topology extends Pick<StatusReport, "state"> {
   /** Time of the latest dump, ISO 8601; null if no database was read. */
   readonly timestamp: string | null;
-  /** The health of the whole deployment. Filters do not change it. */
+  /** Present if the topology holds only a part of the deployment. All other members then describe that part. */
+  readonly selection?: TopologySelection;
+  /** Present if `doctor` would call its results incomplete: why checks that apply could not run. */
+  readonly uncheckedReasons?: readonly string[];
   readonly verdict: DeploymentVerdict;
   /** The reasons for the verdict, worst first, except for violated assertions. */
   readonly causes: readonly TopologyCause[];
@@ -233,6 +239,14 @@ export interface ActivityEntry {
   /** ISO 8601, UTC. */
   readonly at: string;
   readonly text: string;
+}
+
+/** The monitor's statement that a client has its current topology. */
+export interface Confirmation {
+  /** The time of the last analysis that the topology shows. ISO 8601, UTC. */
+  readonly confirmedAt: string;
+  /** Whether that analysis is so old that its results may no longer hold. */
+  readonly isOutdated: boolean;
 }
 
 /** Names the router of a port, with its Neutron name. If the router is unknown, names the port. */

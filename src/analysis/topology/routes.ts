@@ -20,15 +20,18 @@ export interface TopologyRoutes {
   readonly ruleChains: readonly RuleChain[];
 }
 
+/** @param isShown selects the routes by the name of their transit switch */
 export function buildTransitRoutes(
   deployment: DeploymentState,
   transits: readonly TransitDatapath[],
+  isShown: (transitSwitch: string) => boolean,
 ): TopologyRoutes {
   const ruleChains = new RuleChainTable();
   const ports = new PortFinder(transits);
   const routes = withMemoization(deployment, () => {
     const found: TransitRoute[] = [];
     for (const { advertisement, transitSwitch, route, learnResults } of listRoutePropagations(deployment)) {
+      if (!isShown(transitSwitch)) continue;
       const { prefix, origin, zone, router, checks, isAggregate, suppressedBy } = advertisement;
       found.push({
         prefix,

@@ -1,7 +1,7 @@
 /** Shows whether the controller, ovn-northd and the gateways of zones are working. */
 
 import { nameComponentState } from "#analysis/topology/component-state";
-import type { Topology, TopologyZone } from "#analysis/topology/model";
+import type { TopologyZone } from "#analysis/topology/model";
 import { h, icon } from "../util/dom.ts";
 import { renderLink } from "./link.ts";
 import { renderHtmlTable } from "./table.ts";
@@ -55,18 +55,4 @@ export function renderComponentOverview(zones: readonly TopologyZone[]): HTMLEle
     { title: "ovn-northd", cell: renderKind("northd") },
     { title: "Gateways", cell: renderKind("gateway") },
   ]);
-}
-
-/** Marks the state of all zones and components as unknown, for a live page that receives no updates. */
-export function withdrawZoneStates(zones: Topology["zones"]): Topology["zones"] {
-  const text = "was not tested: the page is not connected";
-  const liveness = { state: "unknown", text, hint: "check the monitor that serves it" } as const;
-  return zones.map((zone) => ({
-    ...zone,
-    state: "unknown",
-    text: `Status of ${zone.name} unknown: not connected to the monitor`,
-    nextSteps: [],
-    steps: zone.steps.map(({ stage }) => ({ stage, state: "unknown", text: "not connected" })),
-    components: zone.components.map((component) => ({ ...component, liveness })),
-  }));
 }

@@ -2,10 +2,11 @@
 import type { NextStep, Topology, TopologyCause, ViolatedAssertion } from "#analysis/topology/model";
 import type { TopologyIndex } from "../model/topology-index.ts";
 import { h, icon } from "../util/dom.ts";
-import { formatQuantity, formatUtcDate } from "../util/format.ts";
+import { formatQuantity } from "../util/format.ts";
 import { renderCommand, renderContact } from "./command.ts";
 import { renderOccurrences } from "./findings.ts";
 import { renderLink } from "./link.ts";
+import { renderTime } from "./time.ts";
 import { HEALTH_ICONS } from "./zone-checks.ts";
 
 /**
@@ -65,8 +66,11 @@ function renderCause({ topology }: TopologyIndex, cause: TopologyCause): HTMLEle
   const details = [
     ...zones.map((zone) => renderLink({ view: "zone", zone }, zone)),
     finding?.paths &&
-      formatQuantity(finding.paths.count, `${finding.grade === "narrowed" ? "affected" : "broken"} path`),
-    since && h("time", { datetime: since }, `since ${formatUtcDate(since)}`),
+      renderLink(
+        { view: "paths" },
+        formatQuantity(finding.paths.count, `${finding.grade === "narrowed" ? "affected" : "broken"} path`),
+      ),
+    since && h("span", {}, "since ", renderTime(since)),
     finding && renderLink({ view: "findings", code: finding.code }, finding.code),
   ];
   // An unreadable database gets its own style: the state is only unknown, but it is as urgent as a failure.

@@ -42,17 +42,3 @@ export function countVerdicts(destinations: readonly TopologyDestination[], from
         counts.set(verdict, (counts.get(verdict) ?? 0) + networkCount * prefixes.length);
   return counts;
 }
-
-/** Marks all paths as unknown, for a live page that receives no updates. */
-export function withdrawVerdicts(destinations: readonly TopologyDestination[]): TopologyDestination[] {
-  const unknown = {
-    verdict: "unknown",
-    cause: "the page is not connected",
-    sendingPorts: [],
-    receivingPorts: [],
-  } as const;
-  return destinations.map((destination) => ({
-    ...destination,
-    sources: destination.sources.map((source) => ({ ...source, ...unknown })),
-  }));
-}

@@ -27,13 +27,3 @@ export function selectTenantPaths(index: TopologyIndex, tenant: TenantScope): To
     return sources.length === 0 ? [] : { ...destination, sources };
   });
 }
-
-/** Marks all tenants as unknown, for a live page that receives no updates. */
-export function withdrawTenantStates(tenants: readonly TopologyTenant[]): TopologyTenant[] {
-  return tenants.map((tenant) => ({
-    ...tenant,
-    verdict: { state: "unknown", text: `Status of ${tenant.name} unknown: not connected to the monitor` },
-    causes: [],
-    nextSteps: [],
-  }));
-}

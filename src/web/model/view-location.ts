@@ -9,6 +9,7 @@ export type ViewLocation =
   | { readonly view: "switch" | "transit-router"; readonly name: string }
   | { readonly view: "router"; readonly zone: string; readonly router: string }
   | { readonly view: "route"; readonly prefix: string; readonly tenant?: string }
+  | { readonly view: "paths" }
   | { readonly view: "findings"; readonly code: string | null };
 
 export const OVERVIEW_LOCATION: ViewLocation = { view: "overview" };
@@ -30,6 +31,8 @@ function toPathSegments(target: ViewLocation): string[] {
   switch (target.view) {
     case "overview":
       return [];
+    case "paths":
+      return [target.view];
     case "zone":
       return [target.view, target.zone];
     case "switch":
@@ -51,6 +54,7 @@ function toPathSegments(target: ViewLocation): string[] {
 export function parseLocationHash(hash: string): ViewLocation {
   const [view, first, second] = hash.replace(/^#\/?/, "").split("/").map(decodeSegment);
   if (view === "findings") return { view, code: first ?? null };
+  if (view === "paths") return { view };
   if (first === undefined) return OVERVIEW_LOCATION;
   if (view === "zone") return { view, zone: first };
   if (view === "switch" || view === "transit-router") return { view, name: first };

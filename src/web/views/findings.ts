@@ -1,3 +1,4 @@
+import { upperFirst } from "#core/util/upper-first";
 import { renderFindings } from "../components/findings.ts";
 import type { TopologyIndex } from "../model/topology-index.ts";
 import { formatQuantity } from "../util/format.ts";
@@ -10,9 +11,12 @@ import type { WebView } from "./view.ts";
  */
 export function buildFindingsView({ topology }: TopologyIndex, code: string | null): WebView {
   const all = topology.findings.filter((finding) => code === null || finding.code === code);
+  const count = all.length === 0 ? "no findings" : formatQuantity(all.length, "finding");
+  const isIncomplete = topology.uncheckedReasons !== undefined;
   return {
     kind: "Doctor",
-    title: all.length === 0 ? "No findings" : formatQuantity(all.length, "finding"),
+    title: isIncomplete ? `Results are incomplete: ${count} so far` : upperFirst(count),
+    ...(isIncomplete && { state: "unknown" }),
     facts: code === null ? [] : [code],
     diagram: null,
     sections: [renderFindings(all, "By check", { open: code !== null })],

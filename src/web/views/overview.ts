@@ -12,8 +12,9 @@ import { readPalette } from "../draw/palette.ts";
 import type { TopologyIndex } from "../model/topology-index.ts";
 import { isAdvertised } from "../model/topology-index.ts";
 import { h } from "../util/dom.ts";
-import { formatQuantity, formatUtcDate } from "../util/format.ts";
+import { formatQuantity } from "../util/format.ts";
 import type { WebView } from "./view.ts";
+import { describeCounts } from "./view.ts";
 
 /**
  * The size limits of the two forms of the HTML table. Larger topologies are drawn on a canvas. Five detailed rows
@@ -32,7 +33,7 @@ function createMatrixDiagram(index: TopologyIndex): Diagram {
 }
 
 export function buildOverview(index: TopologyIndex): WebView {
-  const { timestamp, verdict, zones, transits, routes, findings, unavailable } = index.topology;
+  const { verdict, zones, transits, routes, findings, unavailable } = index.topology;
   const switches = transits.filter((transit) => transit.kind === "switch").length;
   const routers = transits.filter((transit) => transit.kind === "router").length;
   const count = findings.filter(({ severity }) => severity !== "note").length;
@@ -44,13 +45,12 @@ export function buildOverview(index: TopologyIndex): WebView {
     title: verdict.text,
     state: verdict.state,
     facts: [
-      ...(timestamp === null
-        ? []
-        : [h("time", { datetime: timestamp }, `As of ${formatUtcDate(timestamp)}`)]),
-      `${formatQuantity(zones.length, "zone")} on ${formatQuantity(switches, "transit switch", "transit switches")}`,
-      ...(routers === 0 ? [] : [formatQuantity(routers, "transit router")]),
-      formatQuantity(index.ports.size, "port"),
-      formatQuantity(routes.filter(isAdvertised).length, "advertised route"),
+      ...describeCounts(index.topology, [
+        `${formatQuantity(zones.length, "zone")} on ${formatQuantity(switches, "transit switch", "transit switches")}`,
+        ...(routers === 0 ? [] : [formatQuantity(routers, "transit router")]),
+        formatQuantity(index.ports.size, "port"),
+        formatQuantity(routes.filter(isAdvertised).length, "advertised route"),
+      ]),
       ...(count === 0
         ? []
         : [renderLink({ view: "findings", code: null }, formatQuantity(count, "finding"))]),

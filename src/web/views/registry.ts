@@ -3,6 +3,7 @@ import type { ViewLocation } from "../model/view-location.ts";
 import { buildFindingsView } from "./findings.ts";
 import { buildRouterView } from "./logical-router.ts";
 import { buildOverview } from "./overview.ts";
+import { buildPathsView } from "./paths.ts";
 import { buildRouteView } from "./route.ts";
 import { buildTransitDatapathView } from "./transit.ts";
 import type { WebView } from "./view.ts";
@@ -22,6 +23,8 @@ export function buildView(index: TopologyIndex, target: ViewLocation): WebView {
       return buildRouterView(index, target.zone, target.router);
     case "route":
       return buildRouteView(index, target.prefix, target.tenant);
+    case "paths":
+      return buildPathsView(index);
     case "findings":
       return buildFindingsView(index, target.code);
   }

@@ -13,7 +13,7 @@ import type { TopologyIndex } from "../model/topology-index.ts";
 import { getTransitLocation } from "../model/topology-index.ts";
 import { formatQuantity } from "../util/format.ts";
 import type { WebView } from "./view.ts";
-import { buildNotFoundView } from "./view.ts";
+import { buildNotFoundView, describeCounts } from "./view.ts";
 
 /** @param name a transit switch, a transit router, or a tenant by tag (SWITCH/TAG) */
 export function buildTransitDatapathView(
@@ -40,8 +40,10 @@ export function buildTransitDatapathView(
     state: tenant?.verdict.state ?? "unknown",
     summary: tenant === undefined ? null : renderSummary(index, { ...tenant, violatedAssertions: [] }),
     facts: [
-      formatQuantity(zones, "zone"),
-      formatQuantity(ports.length, "port"),
+      ...describeCounts(index.topology, [
+        formatQuantity(zones, "zone"),
+        formatQuantity(ports.length, "port"),
+      ]),
       ...describeVerdicts(countVerdicts(paths)),
     ],
     diagram:

@@ -1,6 +1,6 @@
 /** The content of one view. */
 
-import type { TopologyZone } from "#analysis/topology/model";
+import type { Topology, TopologyZone } from "#analysis/topology/model";
 import type { Diagram } from "../draw/diagram.ts";
 import { h } from "../util/dom.ts";
 
@@ -25,4 +25,9 @@ export interface WebView {
 export function buildNotFoundView(what: string): WebView {
   const text = `This topology has no ${what}. It may have been removed after the link was created.`;
   return { kind: "Not found", title: what, facts: [], diagram: null, sections: [h("p", {}, text)] };
+}
+
+/** Returns the counts of a view, unless an IC database is unreadable. Its rows would then count as zero. */
+export function describeCounts({ unavailable }: Topology, counts: readonly string[]): readonly string[] {
+  return unavailable.some(({ zone }) => zone === null) ? ["Zones, ports and routes: unknown"] : counts;
 }

@@ -10,7 +10,7 @@ import { GraphDiagram } from "../draw/diagram.ts";
 import type { AttachedPort, TopologyIndex } from "../model/topology-index.ts";
 import { formatQuantity } from "../util/format.ts";
 import type { WebView } from "./view.ts";
-import { buildNotFoundView } from "./view.ts";
+import { buildNotFoundView, describeCounts } from "./view.ts";
 
 /**
  * The maximum number of peer ports to draw. Without this limit, the diagram for a single zone could show most
@@ -27,16 +27,16 @@ export function buildZoneView(index: TopologyIndex, name: string): WebView {
   const { gateways, text } = zone;
   const ports = index.getPorts(name);
   const { state, summary } = summarizeZone(index, zone);
-  // Append the zone's name if the text lacks it, as a text about the faults of tenants does.
-  const title = text.includes(name) ? text : `${text} (zone ${name})`;
   return {
     kind: "Availability zone",
-    title,
+    title: text,
     state,
     summary,
     facts: [
-      formatQuantity(gateways.length, "gateway"),
-      formatQuantity(ports.length, "port"),
+      ...describeCounts(index.topology, [
+        formatQuantity(gateways.length, "gateway"),
+        formatQuantity(ports.length, "port"),
+      ]),
       ...(zone.loaded ? [] : [zone.peer ? "peer: only IC-SB was read" : "databases unavailable"]),
     ],
     diagram: ports.length > MAX_DIAGRAM_PORTS ? null : createPortDiagram(index, ports, name),

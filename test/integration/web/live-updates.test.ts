@@ -81,7 +81,7 @@ test("shows changes and errors in the browser without re-rendering unaffected vi
   await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts4"]);
   await startWebServer(sandbox, `--metrics-listen=${monitor.address}`);
   await waitForFact("2 zones on 4 transit switches");
-  expect(complaints.filter((text) => !text.includes("ERR_CONNECTION_REFUSED"))).toEqual([]);
+  expect(complaints.filter((text) => !text.includes("net::ERR_"))).toEqual([]);
 });
 
 test("shows a gateway failover, a stopped ovn-northd, and an unknown status after the monitor stops", async () => {

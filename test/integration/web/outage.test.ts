@@ -131,7 +131,7 @@ test("a tenant's fault and a violated assertion are on the first screen, and the
   });
   const { page } = await openPage(sandbox, TENANT_FAULTS);
   const expected = [
-    expect.stringMatching(/^2 of 30 transit switches have failed/),
+    expect.stringMatching(/^(az2: )?2 of 30 transit switches have failed/),
     "Cause",
     "router port lrp-vpc-t27-ts-t27 is disabled",
     "Next steps",

@@ -73,7 +73,8 @@ test("shows all zones and transit switches without network requests", async () =
   const page = await openView();
   // No controller is running in the demo deployment.
   expect(await title(page)).toBe("All 6 zones have failed; 28 paths are partly broken");
-  expect(await page.locator(".facts").textContent()).toMatch(/^As of .* UTC6 zones on 5 transit switches/);
+  expect(await page.locator(".facts").textContent()).toMatch(/^6 zones on 5 transit switches/);
+  expect(await page.locator(".notice[data-state=exported] time").textContent()).toMatch(/ UTC$/);
   expect(await page.locator(".matrix a.port").count()).toBe(16);
   const policy = await page.locator("meta[http-equiv]").getAttribute("content");
   expect(policy).toContain("default-src 'none'");

@@ -1,6 +1,5 @@
 /** Presents the results of a `HealthMonitor` as a topology, without running a check or tracing a path. */
 import { listSummarizedPaths } from "#analysis/doctor/assessment/broken-paths";
-import { deriveStatus } from "#analysis/status/status";
 import type { Topology } from "#analysis/topology/index";
 import { assembleTopology } from "#analysis/topology/index";
 import { PathDivider } from "../shards/path-divider.ts";
@@ -13,12 +12,7 @@ export function buildMonitorTopology(report: MonitorReport): Topology {
   const { deployment, health } = report;
   const { diagnosis } = buildMonitorDiagnosis(report);
   const groups = health.paths.flatMap((domain) => domain.groups);
-  const topology = assembleTopology(
-    deployment,
-    deriveStatus(deployment, diagnosis),
-    diagnosis.findings,
-    groups,
-  );
+  const topology = assembleTopology(deployment, diagnosis, groups);
   const components = listComponentStates(deployment);
   const lost = new PathDivider(health.lostPaths);
   return {

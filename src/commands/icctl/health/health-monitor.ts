@@ -51,6 +51,9 @@ const INTERVALS_PER_SERVER_PROBE = 6;
  */
 const MAX_SHARE_OF_PROBE_TIME = 0.2;
 
+/** Results are outdated if their age exceeds the interval by this time. The alert rules also allow a minute. */
+const MAX_DELAY_MS = 60_000;
+
 /** How long the first evaluation waits for the loss file, and how long the end of `run` waits for its last write. */
 const LOSS_FILE_TIMEOUTS_MS = { load: 30_000, flush: 3000 } as const;
 
@@ -129,6 +132,11 @@ export class HealthMonitor {
   /** For how many milliseconds the event loop may be blocked now without disturbing a probe. */
   get maxBlockingMs(): number {
     return (performance.now() - (this.#probingSince ?? Number.NEGATIVE_INFINITY)) * MAX_SHARE_OF_PROBE_TIME;
+  }
+
+  /** Checks whether the results of an analysis are too old to serve. The time is from `performance.now`. */
+  isOutdated(analyzedAt: number): boolean {
+    return performance.now() - analyzedAt > this.#options.interval + MAX_DELAY_MS;
   }
 
   /** Waits until no evaluation is running. The rows of `report` are then valid until the caller yields. */

@@ -1,4 +1,4 @@
-// Tests the labels of a topology, its causes, and its filter.
+// Tests the labels of a topology and its causes.
 import { describe, expect, test } from "vitest";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { analyzeReachability } from "#analysis/reachability/index";
@@ -10,7 +10,6 @@ import {
   buildTopology,
   describeActiveGateway,
   describeStandbyGateways,
-  filterTopology,
   isPortBound,
 } from "#analysis/topology/index";
 import { applyPatch, createJsonPatch } from "#analysis/topology/json-patch";
@@ -25,7 +24,6 @@ import {
   setRouterPort,
   setZoneOptions,
 } from "#test/harness/analysis/fixture-mutations";
-import { addTransitRouterPort } from "#test/unit/deployment/gateway-mutations";
 import { buildUnreachable } from "#test/unit/deployment/state/dump-fixtures";
 import { aggregateInAz2 } from "../doctor/cases/aggregates.ts";
 import { setPortOptions } from "../doctor/cases/mutations.ts";
@@ -95,7 +93,11 @@ test("a rule chain names the rule that fails next", () => {
 test("an affected zone has the next step of the zone at fault, but not its verdict", () => {
   expect(broken.zones).toMatchObject([
     { state: "failed", text: "Zone az1 has failed", nextSteps: [{ text: "for az1 (IC0412)" }] },
-    { state: "affected", text: "Zone az2 is affected", nextSteps: [{ text: "for az1 (IC0412)" }] },
+    {
+      state: "affected",
+      text: "Zone az2 is affected (az1 has a fault)",
+      nextSteps: [{ text: "for az1 (IC0412)" }],
+    },
   ]);
 });
 
@@ -190,20 +192,6 @@ test("the findings of a zone and of some rows are listed once, in order", () => 
   ]);
   expect(index.forRows(a.uuid, undefined, b.uuid)).toEqual([0, 1]);
   expect(index.forZone("az1", a.uuid)).toEqual([1, 2]);
-});
-
-test("a filter omits the tenants, routes and paths of the transit datapaths that it does not keep", () => {
-  const all = build(buildFixture(createDeploymentWithVms, addTransitRouterPort).dumps);
-  const transits = all.transits.map((transit) =>
-    transit.kind === "switch" ? { ...transit, ports: [] } : transit,
-  );
-  expect(filterTopology({ ...all, transits }, ["az1"])).toMatchObject({
-    zones: [{ name: "az1" }],
-    tenants: [{ name: "tr1", kind: "router" }],
-    routes: [],
-    destinations: [],
-  });
-  expect(filterTopology(all, ["az2"])).toMatchObject({ routes: all.routes, destinations: all.destinations });
 });
 
 describe("a JSON patch", () => {

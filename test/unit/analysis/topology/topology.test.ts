@@ -2,12 +2,7 @@
 import { describe, expect, it, test } from "vitest";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { listRoutes } from "#analysis/explain/index";
-import {
-  buildTopology,
-  describeActiveGateway,
-  describeStandbyGateways,
-  filterTopology,
-} from "#analysis/topology/index";
+import { buildTopology, describeActiveGateway, describeStandbyGateways } from "#analysis/topology/index";
 import { orderMatrix } from "#analysis/topology/matrix-order";
 import { formatGatewayDrainOption } from "#core/model/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
@@ -218,14 +213,6 @@ test.each(CASES.filter(({ code }) => ["IC0412", "IC0416", "IC0606", "IC0701"].in
     expect(nextSteps).not.toEqual([]);
   },
 );
-
-test("filtering by zone keeps its transit switches and their other zones", () => {
-  const fixture = new DeploymentFixture().add("ic.nb", "Transit_Switch", { name: "ts2" });
-  const all = buildFixtureTopology(fixture);
-  expect(filterTopology(all, ["az1"]).transits.map(({ name }) => name)).toEqual(["ts1"]);
-  expect(filterTopology(all, ["az1"]).zones.map(({ name }) => name)).toEqual(["az1", "az2"]);
-  expect(filterTopology(all, ["az9"])).toMatchObject({ zones: [], transits: [], routes: [] });
-});
 
 test("orderMatrix groups similar rows and columns and puts empty rows last", () => {
   // The even rows and columns form one group, and the odd rows and columns form another.

@@ -57,8 +57,7 @@ async function runMonitor(options: MonitorOptions): Promise<number> {
   });
   const signals = new TerminationSignals();
   try {
-    const results = new ResultsApi(monitor, toTimeoutMs(options.interval));
-    const webUi = new WebUi(monitor, results);
+    const webUi = new WebUi(monitor, new ResultsApi(monitor));
     await serve(monitor, webUi, access, options, signals.abortSignal).finally(() => webUi.close());
     return EXIT_STATUS.ok;
   } finally {

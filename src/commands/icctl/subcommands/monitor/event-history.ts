@@ -7,7 +7,7 @@
 import type { Topology } from "#analysis/topology/index";
 import type { PatchOperation } from "#analysis/topology/json-patch";
 import { createJsonPatch } from "#analysis/topology/json-patch";
-import type { ActivityEntry } from "#analysis/topology/model";
+import type { ActivityEntry, Confirmation } from "#analysis/topology/model";
 import type { SseEvent } from "./sse-clients.ts";
 
 /** Maximum number of patches to keep. The same limit applies to activity entries. */
@@ -63,7 +63,7 @@ export class EventHistory {
    *
    * @param id the client's last event ID, or "" to get only the recent activity
    */
-  getEventsSince(id: string): SseEvent[] {
+  getEventsSince(id: string, confirmation: Confirmation): SseEvent[] {
     const [epoch, revision, seenCount] = id.split("-");
     const isSameEpoch = epoch === this.#epoch;
     const missed = isSameEpoch ? this.#revision - Number(revision) : 0;
@@ -74,7 +74,12 @@ export class EventHistory {
     return [
       ...patches.map((data) => ({ id: null, name: "topology", data })),
       ...(entries.length === 0 ? [] : [{ id: null, name: "activity", data: entries }]),
-      { id: this.id, name: isLost ? "stale" : "current", data: {} },
+      isLost ? { id: this.id, name: "stale", data: {} } : this.confirm(confirmation),
     ];
+  }
+
+  /** Returns the event that follows all others: the client now has the current topology. */
+  confirm(confirmation: Confirmation): SseEvent {
+    return { id: this.id, name: "current", data: confirmation };
   }
 }

@@ -15,22 +15,17 @@ import { sendResponse, textResponse } from "#daemon/http-server";
 
 export const RESULT_PATHS = { status: "/api/v1/status", doctor: "/api/v1/doctor" };
 
-/** Results are outdated if their age exceeds the interval by this time. The alert rules also allow a minute. */
-const MAX_DELAY_MS = 60_000;
 /** Limits the pause after a response, because the process may have been suspended while it built the response. */
 const MAX_PAUSE_MS = 5000;
 
 /** The caller must authenticate the requests, and pass each report of the monitor to `update`. */
 export class ResultsApi {
   readonly #monitor: HealthMonitor;
-  readonly #maxAge: number;
   readonly #onsets = new FindingOnsets();
   #queue = Promise.resolve();
 
-  /** @param interval the monitor's interval, in milliseconds */
-  constructor(monitor: HealthMonitor, interval: number) {
+  constructor(monitor: HealthMonitor) {
     this.#monitor = monitor;
-    this.#maxAge = interval + MAX_DELAY_MS;
   }
 
   update(report: MonitorReport): void {
@@ -52,7 +47,7 @@ export class ResultsApi {
     const { monotonic } = this.#monitor.report.analyzedAt;
     if (this.#monitor.report.isStarting)
       return textResponse(503, "the monitor is starting, and its first analysis is not complete\n");
-    if (performance.now() - monotonic <= this.#maxAge) return null;
+    if (!this.#monitor.isOutdated(monotonic)) return null;
     return textResponse(503, `the last analysis is outdated: it is ${countSecondsSince(monotonic)} s old\n`);
   }
 

@@ -25,7 +25,12 @@ export interface SseEvent {
 
 export class SseClients {
   readonly #listeners = new Set<Socket>();
-  readonly #timer = setInterval(() => this.#sendHeartbeat(), HEARTBEAT_INTERVAL_MS);
+  readonly #timer: NodeJS.Timeout;
+
+  /** @param createHeartbeat returns the event that shows a client that the server is still working */
+  constructor(createHeartbeat: () => SseEvent) {
+    this.#timer = setInterval(() => this.#sendHeartbeat(createHeartbeat()), HEARTBEAT_INTERVAL_MS);
+  }
 
   get size(): number {
     return this.#listeners.size;
@@ -62,10 +67,9 @@ export class SseClients {
     for (const listener of this.#listeners) listener.destroy();
   }
 
-  #sendHeartbeat(): void {
-    for (const listener of this.#listeners)
-      if (listener.writableLength > 0) listener.destroy();
-      else listener.write(":\n\n");
+  #sendHeartbeat(heartbeat: SseEvent): void {
+    for (const listener of this.#listeners) if (listener.writableLength > 0) listener.destroy();
+    this.broadcast(heartbeat);
   }
 }
 

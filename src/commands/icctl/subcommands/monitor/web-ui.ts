@@ -4,7 +4,7 @@ import type { Socket } from "node:net";
 import type { MonitorReport } from "#analysis/monitoring/index";
 import { buildMonitorTopology } from "#analysis/monitoring/index";
 import type { Topology } from "#analysis/topology/index";
-import type { ActivityEntry } from "#analysis/topology/model";
+import type { ActivityEntry, Confirmation } from "#analysis/topology/model";
 import { renderHtml } from "#commands/icctl/format/topology-html";
 import type { HealthMonitor } from "#commands/icctl/health/health-monitor";
 import { formatError } from "#commands/shared/hints";
@@ -25,6 +25,8 @@ const MAX_OPEN_REQUESTS = 256;
 const RESPONSE_TIMEOUT_MS = 60_000;
 /** How long the topology is kept without a client, so that a browser can subscribe or reconnect without reloading. */
 const IDLE_TIMEOUT_MS = 60_000;
+/** How long the topology is kept current after a subscription. A page subscribes briefly, once per second. */
+const FOLLOW_TIMEOUT_MS = 5000;
 /** The pause after building a topology, as a multiple of the time that it took. */
 const PAUSE_FACTOR = 4;
 /** Limits that pause, because the process may have been suspended during the build. */
@@ -54,13 +56,16 @@ export class WebUi {
   #cached: CachedTopology | null = null;
   #lastBuild = { finishedAt: Number.NEGATIVE_INFINITY, duration: FIRST_BUILD_ESTIMATE_MS };
   #usedAt = 0;
+  #subscribedAt = Number.NEGATIVE_INFINITY;
+  /** The time of the last analysis whose results `#cached` shows. */
+  #confirmedAt: MonitorReport["analyzedAt"] = { monotonic: 0, epoch: 0 };
   /** Set while the build of an outdated topology is postponed. */
   #retry: NodeJS.Timeout | undefined;
 
   constructor(monitor: HealthMonitor, results: ResultsApi) {
     this.#monitor = monitor;
     this.#results = results;
-    this.#subscribers = new SseClients();
+    this.#subscribers = new SseClients(() => this.#history.confirm(this.#getConfirmation()));
   }
 
   /** Serves a request that `WebAccess` has accepted. Returns an error response, or null after taking over the connection. */
@@ -74,6 +79,8 @@ export class WebUi {
     );
     socket.once("close", () => this.#release(socket));
     if (Object.values(RESULT_PATHS).includes(request.path)) this.#results.enqueue(request, socket);
+    // A page must not appear disconnected while it waits for a long evaluation, or for the pause after a build.
+    else if (request.path === PATHS.events && this.#isFollowed) this.#subscribe(socket, request);
     else {
       this.#waiting.set(socket, request);
       this.#monitor.requestUpdate();
@@ -91,7 +98,7 @@ export class WebUi {
     this.#results.update(report);
     clearTimeout(this.#retry);
     this.#retry = undefined;
-    if (this.#waiting.size > 0 || this.#subscribers.size > 0) {
+    if (this.#waiting.size > 0 || this.#isFollowed) {
       this.#usedAt = performance.now();
       this.#serve(report);
     } else if (this.#cached !== null && performance.now() - this.#usedAt > IDLE_TIMEOUT_MS) {
@@ -108,6 +115,16 @@ export class WebUi {
     for (const socket of this.#open.keys()) socket.destroy();
   }
 
+  /** Whether each report since the last subscription has updated the topology. */
+  get #isFollowed(): boolean {
+    return this.#subscribers.size > 0 || performance.now() - this.#subscribedAt < FOLLOW_TIMEOUT_MS;
+  }
+
+  #getConfirmation(): Confirmation {
+    const { monotonic, epoch } = this.#confirmedAt;
+    return { confirmedAt: new Date(epoch).toISOString(), isOutdated: this.#monitor.isOutdated(monotonic) };
+  }
+
   #release(socket: Socket): void {
     clearTimeout(this.#open.get(socket));
     this.#open.delete(socket);
@@ -121,11 +138,15 @@ export class WebUi {
         this.#retry = setTimeout(() => this.#monitor.requestUpdate(), RETRY_DELAY_MS);
         return;
       }
+      // Until the first analysis is complete, the topology itself reports that it is incomplete.
+      const now = { monotonic: performance.now(), epoch: Date.now() };
+      this.#confirmedAt = report.analyzedAt.epoch === 0 ? now : report.analyzedAt;
       for (const [socket, request] of this.#waiting)
         this.#respond(socket, request, cached).catch((error: unknown) => sendError(socket, request, error));
     } catch (error) {
       // The metrics must survive an error of the web UI. A disconnected page shows all states as unknown.
       this.#subscribers.disconnectAll();
+      this.#subscribedAt = Number.NEGATIVE_INFINITY;
       for (const [socket, request] of this.#waiting) sendError(socket, request, error);
     }
     this.#waiting.clear();
@@ -158,15 +179,18 @@ export class WebUi {
     } else if (request.path === PATHS.topology) {
       cached.json ??= Buffer.from(formatJsonOutput("topology", cached.topology));
       send("application/json", cached.json);
-    } else if (this.#subscribers.isFull)
-      sendResponse(socket, request.method, textResponse(503, "too many event stream clients; retry later\n"));
-    else this.#subscribe(socket, request);
+    } else this.#subscribe(socket, request);
   }
 
-  #subscribe(socket: Socket, { fields, query }: HttpRequest): void {
+  #subscribe(socket: Socket, { method, fields, query }: HttpRequest): void {
+    if (this.#subscribers.isFull) {
+      sendResponse(socket, method, textResponse(503, "too many event stream clients; retry later\n"));
+      return;
+    }
     const since = fields.get("last-event-id") ?? new URLSearchParams(query).get("since") ?? "";
     this.#release(socket);
-    this.#subscribers.add(socket, this.#history.getEventsSince(since));
+    this.#subscribedAt = performance.now();
+    this.#subscribers.add(socket, this.#history.getEventsSince(since, this.#getConfirmation()));
     // Closing the page only half-closes the connection.
     if (socket.readableEnded) socket.destroy();
     else socket.once("end", () => socket.destroy());

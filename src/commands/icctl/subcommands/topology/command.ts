@@ -1,6 +1,6 @@
 import { Command, Option } from "commander";
 import type { Topology } from "#analysis/topology/index";
-import { buildTopology, filterTopology } from "#analysis/topology/index";
+import { buildTopology } from "#analysis/topology/index";
 import type { DeploymentOptions } from "#commands/icctl/databases/read-deployment";
 import { addDeploymentOptions, readSelected } from "#commands/icctl/databases/read-deployment";
 import { addScopeOptions } from "#commands/icctl/databases/scope-options";
@@ -42,14 +42,9 @@ async function topology(options: TopologyOptions): Promise<number> {
       hints: ["redirect the output, e.g. `> topology.html`"],
     });
   const deployment = await readSelected(options);
-  const all = buildTopology(deployment, diagnoseWithMutes(deployment, options.config).diagnosis);
-  requireKnownNames(
-    "zone",
-    zone,
-    all.zones.map(({ name }) => name),
-  );
-  const wanted = zone === undefined ? all : filterTopology(all, zone);
-  await PRINTERS[format](addOwners(deployment, wanted), options);
+  requireKnownNames("zone", zone, deployment.zones.keys());
+  const { diagnosis } = diagnoseWithMutes(deployment, options.config);
+  await PRINTERS[format](addOwners(deployment, buildTopology(deployment, diagnosis, zone)), options);
   return reportUnreadableDatabases("topology", deployment.dumps, EXIT_STATUS.ok);
 }
 

@@ -144,7 +144,7 @@ test("a monitor serves no results before its first analysis, or after its analys
   const interval = 10_000;
   const endpoints = resolveDeploymentEndpoints({}, (await getSandbox()).env);
   const monitor = new HealthMonitor(endpoints, { timeout: WAIT_TIMEOUT_MS, interval, readMutes: () => [] });
-  const webUi = new WebUi(monitor, new ResultsApi(monitor, interval));
+  const webUi = new WebUi(monitor, new ResultsApi(monitor));
   const server = await listenHttp("0", {}, { fallback: (...args) => webUi.handleRequest(...args) });
   onTestFinished(async () => {
     vi.restoreAllMocks();

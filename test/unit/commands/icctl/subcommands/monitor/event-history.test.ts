@@ -19,7 +19,8 @@ function createTopology(text: string): Topology {
 
 test("a returning client receives the missed patches, unless the topology was freed meanwhile", () => {
   const history = new EventHistory();
-  const listMissed = (id: string) => history.getEventsSince(id).map(({ name }) => name);
+  const listMissed = (id: string) =>
+    history.getEventsSince(id, { confirmedAt: "", isOutdated: false }).map(({ name }) => name);
   history.updateTopology(createTopology("a"));
   const first = history.id;
   history.updateTopology(createTopology("b"));

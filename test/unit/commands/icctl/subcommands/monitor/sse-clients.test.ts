@@ -1,9 +1,11 @@
 import { once } from "node:events";
 import type { Socket } from "node:net";
 import { connect, createServer } from "node:net";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { SseClients } from "#commands/icctl/subcommands/monitor/sse-clients";
 import { waitUntil } from "#test/harness/wait";
+
+const HEARTBEAT = { id: "1", name: "current", data: {} };
 
 /** Returns both ends of a new connection. */
 async function createSocketPair(): Promise<{ serverSide: Socket; clientSide: Socket }> {
@@ -18,7 +20,7 @@ async function createSocketPair(): Promise<{ serverSide: Socket; clientSide: Soc
 }
 
 test("drops a client that stops reading, while other clients receive every event", async () => {
-  const clients = new SseClients();
+  const clients = new SseClients(() => HEARTBEAT);
   onTestFinished(() => clients.close());
   const [deaf, keen] = [await createSocketPair(), await createSocketPair()];
   deaf.clientSide.pause();
@@ -36,4 +38,23 @@ test("drops a client that stops reading, while other clients receive every event
   }
   expect(deaf.serverSide.destroyed).toBe(true);
   await waitUntil(() => clients.size === 1, "one is left");
+});
+
+test("the heartbeat is an event, because scripts cannot see a comment", async () => {
+  const { serverSide, clientSide } = await createSocketPair();
+  vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] });
+  onTestFinished(() => void vi.useRealTimers());
+  const clients = new SseClients(() => HEARTBEAT);
+  let received = "";
+  clientSide.on("data", (chunk) => {
+    received += chunk;
+  });
+  clients.add(serverSide, []);
+  await waitUntil(() => received !== "", "the response has started");
+  vi.advanceTimersToNextTimer();
+  await waitUntil(
+    () => received.endsWith("id: 1\nevent: current\ndata: {}\n\n"),
+    "the heartbeat has arrived",
+  );
+  clients.close();
 });

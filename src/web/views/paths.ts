@@ -1,0 +1,15 @@
+import { describeVerdicts, renderPathTable } from "../components/reachability.ts";
+import { countVerdicts } from "../model/paths.ts";
+import type { TopologyIndex } from "../model/topology-index.ts";
+import type { WebView } from "./view.ts";
+
+/** Builds the view that lists the paths of all tenants, with the failures first. */
+export function buildPathsView({ topology: { destinations } }: TopologyIndex): WebView {
+  return {
+    kind: "Reachability",
+    title: "Paths between zones",
+    facts: describeVerdicts(countVerdicts(destinations)),
+    diagram: null,
+    sections: [renderPathTable("Paths", destinations)],
+  };
+}
