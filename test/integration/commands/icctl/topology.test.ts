@@ -92,7 +92,7 @@ describe("six zones on five transit switches", () => {
     const { stdout } = await runTopologyFromSnapshot("--format=svg");
     const texts = [...stdout.matchAll(/<text [^>]*>([^<]*)</g)].map(([, text]) => text);
     expect(texts).toEqual(
-      expect.arrayContaining([...DEMO_ZONES.map((city) => `${city} / edge`), "backbone"]),
+      expect.arrayContaining([...DEMO_ZONES.map((city) => `${city} / edge`), "backbone (failed)"]),
     );
   });
 });

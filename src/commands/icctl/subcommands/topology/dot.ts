@@ -14,7 +14,7 @@ const GRAPH_STYLE = `\
   edge [color="#8b95a3", penwidth=1.2];`;
 
 const TRANSIT_NODE_STYLE =
-  'shape=box, style="rounded,filled", color="#1f5fa8", fontcolor="white", height=0.4, margin="0.22,0.05"';
+  'shape=box, style="rounded,filled", fontcolor="white", height=0.4, margin="0.22,0.05"';
 
 export function formatDot({ zones, transits, edges }: RenderGraph): string {
   const ports = new Map<string, string[]>();
@@ -67,8 +67,8 @@ function formatLabelRow(content: string, letters: number, end = ""): string {
   return `<TR><TD ALIGN="LEFT">${content}</TD><TD ${end} WIDTH="${letters}"></TD></TR>`;
 }
 
-function formatTransitNode({ id, label, kind }: GraphTransitNode): string {
-  return `  ${id} [label=<${escapeLabel(label)}>, ${TRANSIT_NODE_STYLE}${kind === "router" ? ", shape=octagon, style=filled" : ""}];`;
+function formatTransitNode({ id, label, kind, color }: GraphTransitNode): string {
+  return `  ${id} [label=<${escapeLabel(label)}>, color="${color}", ${TRANSIT_NODE_STYLE}${kind === "router" ? ", shape=octagon, style=filled" : ""}];`;
 }
 
 function formatEdge({ from, to, bound }: GraphEdge, i: number): string {
@@ -76,7 +76,11 @@ function formatEdge({ from, to, bound }: GraphEdge, i: number): string {
   return `  ${begin} -- ${to}${bound ? "" : ' [style=dashed, color="#b3321f"]'};`;
 }
 
-/** Escapes text for a Graphviz HTML-like label. Such a label must not be empty. */
+/**
+ * Escapes text for a Graphviz HTML-like label. Such a label must not be empty. Graphviz expands sequences such as
+ * `\N` after it has decoded the entities, so a backslash is doubled.
+ */
 function escapeLabel(label: string): string {
-  return label === "" ? "-" : label.replace(/[&<>"]/g, (character) => `&#${character.charCodeAt(0)};`);
+  if (label === "") return "-";
+  return label.replaceAll("\\", "\\\\").replace(/[&<>"]/g, (character) => `&#${character.charCodeAt(0)};`);
 }

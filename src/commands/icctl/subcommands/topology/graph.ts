@@ -2,9 +2,12 @@
 // of by name, because the names are untrusted.
 
 import type { Topology, TopologyPort, TransitDatapath } from "#analysis/topology/index";
-import { describeActiveGateway, describeStandbyGateways, isPortBound } from "#analysis/topology/index";
-import { describePortRouter } from "#analysis/topology/model";
-import { toPrintable } from "#core/util/printable";
+import { isPortBound } from "#analysis/topology/index";
+import type { DrawingLabel } from "#analysis/topology/labels";
+import { labelGateways, labelName, labelWithState } from "#analysis/topology/labels";
+import type { HealthState } from "#analysis/topology/model";
+import { describePortRouter, indexTransitStates } from "#analysis/topology/model";
+import { escapeControlChars } from "#core/util/printable";
 
 /** A router, or a port whose router is unknown. */
 export interface GraphRouterNode {
@@ -20,8 +23,11 @@ export interface GraphZoneNode {
 
 export interface GraphTransitNode {
   readonly id: string;
+  /** The name, followed by the state unless it is healthy. */
   readonly label: string;
   readonly kind: TransitDatapath["kind"];
+  /** The fill color for the state, which is dark enough for white text. */
+  readonly color: string;
 }
 
 export interface GraphEdge {
@@ -39,30 +45,38 @@ export interface RenderGraph {
   readonly edges: readonly GraphEdge[];
 }
 
-/** Maximum length of a label. Longer labels would distort the graph layout. */
-const MAX_LABEL_LENGTH = 60;
-/** Maximum length of a line in a port's label. It fits two standby gateways that are named by UUID. */
-const MAX_PORT_LINE_LENGTH = 120;
+/** Longer names would distort the graph layout. */
+const MAX_NAME_LENGTH = 60;
 
-export function buildRenderGraph({ zones, transits }: Topology): RenderGraph {
+const STATE_COLORS: Readonly<Record<HealthState, string>> = {
+  healthy: "#1f5fa8",
+  peer: "#5a6472",
+  unknown: "#5a6472",
+  degraded: "#80590b",
+  failed: "#b3321f",
+};
+
+export function buildRenderGraph({ zones, transits, tenants }: Topology): RenderGraph {
+  const getState = indexTransitStates(tenants);
   const routers = new Map<string, GraphRouterNode & { readonly zone: string }>();
   const edges: GraphEdge[] = [];
   const nodes = transits.map(({ kind, name, ports }, i): GraphTransitNode => {
     const to = `t${i}`;
     for (const port of ports) {
       const key = JSON.stringify([port.zone, port.router ?? port.name]);
-      const label = toPrintable(describePortRouter(port), MAX_LABEL_LENGTH);
+      const label = formatLabel(labelName(describePortRouter(port)));
       const node = routers.get(key) ?? { id: `r${routers.size}`, label, zone: port.zone };
       routers.set(key, node);
       edges.push({ from: node.id, to, lines: formatPortLabel(port), bound: isPortBound(port) });
     }
-    return { id: to, label: toPrintable(name, MAX_LABEL_LENGTH), kind };
+    const state = getState({ kind, name });
+    return { id: to, label: formatLabel(labelWithState(name, state)), kind, color: STATE_COLORS[state] };
   });
   const all = [...routers.values()];
   return {
     zones: zones.map(({ name }, i) => ({
       id: `z${i}`,
-      label: toPrintable(name, MAX_LABEL_LENGTH),
+      label: formatLabel(labelName(name)),
       routers: all.filter(({ zone }) => zone === name),
     })),
     transits: nodes,
@@ -71,6 +85,10 @@ export function buildRenderGraph({ zones, transits }: Topology): RenderGraph {
 }
 
 function formatPortLabel(port: TopologyPort): string[] {
-  const lines = [...port.addresses, describeActiveGateway(port), describeStandbyGateways(port)];
-  return lines.map((line) => toPrintable(line, MAX_PORT_LINE_LENGTH));
+  const { active, standby } = labelGateways(port);
+  return [...port.addresses.map(labelName), active, standby].map(formatLabel);
+}
+
+function formatLabel(label: DrawingLabel): string {
+  return escapeControlChars(label(MAX_NAME_LENGTH));
 }

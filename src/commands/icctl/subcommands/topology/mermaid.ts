@@ -14,6 +14,7 @@ export function renderMermaid(topology: Topology): string {
     ...transits.map(({ id, label, kind }) =>
       kind === "router" ? `  ${id}{{${quoteLabel(label)}}}` : `  ${id}([${quoteLabel(label)}])`,
     ),
+    ...transits.map(({ id, color }) => `  style ${id} fill:${color},stroke:${color},color:#fff`),
     ...edges.map(
       ({ from, to, lines, bound }) => `  ${from} ${bound ? "---" : "-.-"}|${quoteLabel(...lines)}| ${to}`,
     ),
@@ -24,6 +25,9 @@ export function renderMermaid(topology: Topology): string {
 /** Quotes the lines of a label, encoding the characters that Mermaid, Markdown or HTML would interpret. */
 function quoteLabel(...lines: readonly string[]): string {
   const encode = (line: string) =>
-    line.replace(/[^\p{L}\p{N} .,:/_-]/gu, (character) => `#${character.codePointAt(0)};`);
+    // HTML collapses consecutive spaces, but not no-break spaces.
+    line
+      .replace(/(?<= ) /g, "\u00a0")
+      .replace(/[^\p{L}\p{N} .,:/_-]/gu, (character) => `#${character.codePointAt(0)};`);
   return `"${lines.map(encode).join("<br>")}"`;
 }
