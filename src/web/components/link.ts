@@ -6,7 +6,7 @@ import { formatLocationHash } from "../model/view-location.ts";
 import { h, icon } from "../util/dom.ts";
 import { formatQuantity } from "../util/format.ts";
 
-export function renderLink(target: ViewLocation, text: string): HTMLElement {
+export function renderLink(target: ViewLocation, text: Node | string): HTMLElement {
   return h("a", { href: formatLocationHash(target) }, text);
 }
 

@@ -33,7 +33,7 @@ function renderBlock(block: string): HTMLElement {
   if (isCodeBlock(block)) return h("pre", { tabindex: 0 }, new Text(block.replace(/^ {4}/gm, "")));
   const heading = /^(#+) (.*)$/.exec(block);
   if (heading !== null) return h(heading[1] === "#" ? "h4" : "h5", {}, heading[2] ?? "");
-  const words = block.replaceAll("\n", " ").split("`");
+  const words = block.replace(/\n */g, " ").split("`");
   return h(
     "p",
     {},

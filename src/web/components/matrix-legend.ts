@@ -4,10 +4,11 @@ import type { Palette } from "../draw/palette.ts";
 import { h } from "../util/dom.ts";
 
 const STATE_LEGEND: readonly (readonly [text: string, looks: MarkerState])[] = [
-  ["advertises routes", { state: "advertising", hasFindings: false }],
-  ["bound, no advertised routes", { state: "bound", hasFindings: false }],
-  ["not bound to a gateway", { state: "unbound", hasFindings: false }],
-  ["has findings", { state: "bound", hasFindings: true }],
+  ["advertises routes", { state: "advertising", severity: null }],
+  ["bound, no advertised routes", { state: "bound", severity: null }],
+  ["not bound to a gateway", { state: "unbound", severity: null }],
+  ["has warnings", { state: "bound", severity: "warning" }],
+  ["has errors", { state: "bound", severity: "error" }],
 ];
 
 export function renderMatrixLegend(palette: Palette): HTMLElement {

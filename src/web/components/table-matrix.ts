@@ -3,8 +3,10 @@
  * zone.
  */
 
+import type { DrawingLabel } from "#analysis/topology/labels";
+import { labelGateways, labelName } from "#analysis/topology/labels";
 import type { TopologyZone, TransitDatapath } from "#analysis/topology/model";
-import { describeActiveGateway, describeStandbyGateways } from "#analysis/topology/port-gateways";
+import { selectDistinct } from "#core/util/group-by";
 import type { Diagram } from "../draw/diagram.ts";
 import { renderMarkerIcon } from "../draw/markers.ts";
 import { renderMatrixSvg } from "../draw/matrix-svg.ts";
@@ -17,6 +19,7 @@ import { formatRouterName, getTransitLocation } from "../model/topology-index.ts
 import { formatLocationHash } from "../model/view-location.ts";
 import { h, icon } from "../util/dom.ts";
 import { formatQuantity } from "../util/format.ts";
+import { fitLabels, renderFittedLabel } from "./fitted-label.ts";
 import { renderFindingsBadge, renderLink } from "./link.ts";
 import { renderMatrixLegend } from "./matrix-legend.ts";
 import { HEALTH_ICONS } from "./zone-checks.ts";
@@ -46,7 +49,9 @@ export class TableMatrix implements Diagram {
     );
   }
 
-  mount(): void {}
+  mount(): void {
+    fitLabels(this.element);
+  }
 
   unmount(): void {}
 
@@ -64,7 +69,7 @@ function renderZoneHeader(index: TopologyIndex, zone: TopologyZone): HTMLElement
   const content = h(
     "div",
     {},
-    renderLink({ view: "zone", zone: name }, name),
+    renderLink({ view: "zone", zone: name }, renderFittedLabel(labelName(name))),
     isStateImplied ? null : icon(HEALTH_ICONS[state], state),
     // Spell out the state "affected", because such a zone has no finding that would explain its icon.
     state === "affected" ? h("small", { "aria-hidden": "true" }, state) : null,
@@ -88,7 +93,7 @@ function renderTransitRow(index: TopologyIndex, transit: TransitDatapath, palett
     "th",
     { scope: "row" },
     h("span", { class: "state", title: state }, icon(HEALTH_ICONS[state], state)),
-    renderLink(getTransitLocation(transit), name),
+    renderLink(getTransitLocation(transit), renderFittedLabel(labelName(name))),
     renderFindingsBadge(index, transit),
     kind === "router" ? h("small", {}, "transit router") : null,
   );
@@ -99,12 +104,14 @@ function renderCell(index: TopologyIndex, matrixCell: MatrixCell, palette: Palet
   const { transit, ports, routes } = matrixCell;
   const [port] = ports;
   const single = ports.length === 1 ? port : undefined;
-  const renderLines = (lines: readonly string[], className?: string) =>
-    [...new Set(lines)].map((line) => h("span", { class: className }, line));
+  const renderLines = (labels: readonly DrawingLabel[], className?: string) =>
+    selectDistinct(labels, (label) => label(Infinity)).map((label) => renderFittedLabel(label, className));
+  const labelActive = (isBound: boolean) =>
+    ports.filter(({ active }) => (active !== null) === isBound).map((own) => labelGateways(own).active);
   const gateways = [
-    ...renderLines(ports.filter(({ active }) => active === null).map(describeActiveGateway), "none"),
-    ...renderLines(ports.filter(({ active }) => active !== null).map(describeActiveGateway), "active"),
-    ...renderLines(ports.map(describeStandbyGateways)),
+    ...renderLines(labelActive(false), "none"),
+    ...renderLines(labelActive(true), "active"),
+    ...renderLines(ports.map((own) => labelGateways(own).standby)),
   ];
   return h(
     "a",
@@ -115,11 +122,11 @@ function renderCell(index: TopologyIndex, matrixCell: MatrixCell, palette: Palet
       {},
       single === undefined
         ? formatQuantity(ports.length, "port")
-        : formatRouterName({ port: single, transit }),
+        : renderFittedLabel(labelName(formatRouterName({ port: single, transit }))),
       h("small", {}, ` ${formatQuantity(routes, "route")}`),
       renderFindingsBadge(index, { findings: ports.flatMap(({ findings }) => findings) }),
     ),
-    ...renderLines(single?.addresses ?? []),
+    ...renderLines(single?.addresses.map(labelName) ?? []),
     ...gateways,
   );
 }

@@ -12,6 +12,11 @@ export interface HtmlTableColumn<T> {
 const INITIAL_ROWS = 25;
 const ROWS_PER_PAGE = 250;
 
+/** A word that is longer than an IPv6 prefix with a comma, or the name of a Neutron router. */
+const LONG_WORD = /(\S{45,})/u;
+/** The number of characters that stay visible at each end of a long word. */
+const KEPT_CHARS = 16;
+
 export function renderHtmlTable<T>(
   caption: string,
   rows: readonly T[],
@@ -50,5 +55,28 @@ function renderRow<T>(row: T, columns: readonly HtmlTableColumn<T>[]): HTMLEleme
       ? h("th", { scope: "row", class: kind }, ...content)
       : h("td", { class: kind, "data-title": title }, ...content);
   });
-  return h("tr", {}, ...cells);
+  const element = h("tr", {}, ...cells);
+  elideLongWords(element);
+  return element;
+}
+
+/**
+ * Hides the middle of each long word, so that a name cannot push the other columns out of view. The hidden part stays
+ * in the document, so that the user copies the whole name.
+ */
+function elideLongWords(parent: Node): void {
+  for (const node of [...parent.childNodes]) {
+    if (!(node instanceof Text)) {
+      elideLongWords(node);
+      continue;
+    }
+    const parts = node.data.split(LONG_WORD).map((part, i) => (i % 2 === 0 ? part : renderElidedWord(part)));
+    if (parts.length > 1) node.replaceWith(...parts);
+  }
+}
+
+function renderElidedWord(word: string): HTMLElement {
+  const slice = (start: number, end?: number) => [...word].slice(start, end).join("");
+  const middle = h("span", { class: "elided" }, h("span", {}, slice(KEPT_CHARS, -KEPT_CHARS)));
+  return h("span", { title: word }, slice(0, KEPT_CHARS), middle, slice(-KEPT_CHARS));
 }

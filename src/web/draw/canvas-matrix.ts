@@ -139,12 +139,12 @@ export class CanvasMatrix implements Diagram {
     const matrixCell = this.#findCell(position);
     const names = [zones[position.column ?? -1]?.name, transits[position.row ?? -1]?.name];
     if (matrixCell === undefined) return names.every(Boolean) ? `${names[0]} is not on ${names[1]}` : "";
-    const { ports, routes, hasFindings: found } = matrixCell;
+    const { ports, routes, severity } = matrixCell;
     const facts = [
       ports.flatMap(({ addresses }) => addresses).join(", "),
       ...new Set([...ports.map(describeActiveGateway), ...ports.map(describeStandbyGateways)]),
       formatQuantity(routes, "route"),
-      found ? "with findings" : "",
+      severity === null ? "" : `with ${severity}s`,
     ];
     return `${names.join(" on ")}: ${facts.filter((fact) => fact !== "").join(", ")}`;
   }

@@ -1,17 +1,16 @@
-import {
-  describeActiveGateway,
-  describeStandbyGateways,
-  isPortBound,
-} from "#analysis/topology/port-gateways";
+import type { DrawingLabel } from "#analysis/topology/labels";
+import { labelGateways, labelName } from "#analysis/topology/labels";
+import { isPortBound } from "#analysis/topology/port-gateways";
 import { groupByKeys } from "#core/util/group-by";
 import type { LinkStatus } from "../model/link-status.ts";
 import type { AttachedPort, TopologyIndex } from "../model/topology-index.ts";
 import { formatRouterName, getPortLocation, getTransitLocation } from "../model/topology-index.ts";
 import type { ViewLocation } from "../model/view-location.ts";
+import { CRAMPED_NAME_LENGTH } from "./palette.ts";
 
 /**
  * The kinds of boxes in a diagram. A `card` is a frame around the labels of a router. A `port` is an invisible
- * box around the labels of a port, to which the port's edge connects. A `badge` shows the number of findings.
+ * box around the labels of a port, to which the port's edge connects. A badge shows the number of findings.
  */
 export const BOX_KINDS = [
   "card",
@@ -22,7 +21,8 @@ export const BOX_KINDS = [
   "active",
   "no-gateway",
   "standby",
-  "badge",
+  "error-badge",
+  "warning-badge",
   "transit",
   "failed-transit",
 ] as const;
@@ -31,7 +31,7 @@ export type BoxKind = (typeof BOX_KINDS)[number];
 export interface SceneBox {
   readonly id: string;
   readonly kind: BoxKind;
-  readonly label: string;
+  readonly label: DrawingLabel;
   /** The center of the box. */
   readonly x: number;
   readonly y: number;
@@ -62,12 +62,12 @@ export interface SceneOptions {
   /** The width in pixels that the diagram is stretched to fill. The diagram may be wider. */
   readonly width: number;
   /** Returns the width in pixels that a box needs for a label. */
-  readonly measure: (kind: BoxKind, label: string) => number;
+  readonly measure: (kind: BoxKind, label: DrawingLabel) => number;
 }
 
 /** The size limits in pixels, and the number of ports per side. Further ports appear only in the tables. */
-const WIDE_LIMITS = { minCard: 232, maxCard: 620, minTransit: 168, maxTransit: 300, minGap: 110, ports: 40 };
-const NARROW_LIMITS = { minCard: 170, maxCard: 400, minTransit: 70, maxTransit: 200, minGap: 36, ports: 12 };
+const WIDE_LIMITS = { minCard: 232, maxCard: 480, minTransit: 168, maxTransit: 260, minGap: 110, ports: 40 };
+const NARROW_LIMITS = { minCard: 170, maxCard: 240, minTransit: 70, maxTransit: 160, minGap: 36, ports: 12 };
 
 const [CARD_HEADER_PX, LINE_PX, PORT_PADDING_PX, CARD_FOOTER_PX, CARD_GAP_PX] = [28, 16, 8, 3, 14];
 const TRANSIT_HEIGHT_PX = 38;
@@ -100,7 +100,12 @@ export function layoutScene(
   const [first, second] = isNarrow ? [all, []] : [leftPorts, rightPorts];
   const transits = [...new Set(all.map((attached) => attached.transit))];
   const widths = measureCards(all, options);
-  const card = Math.min(Math.max(widths.card, limits.minCard), limits.maxCard);
+  // Only names can be shortened, so a card with many gateways may have to exceed the limit.
+  const cramped = measureCards(all, {
+    ...options,
+    measure: (kind, label) => measure(kind, kind === "address" ? label : () => label(CRAMPED_NAME_LENGTH)),
+  });
+  const card = Math.max(Math.min(widths.card, limits.maxCard), cramped.card, limits.minCard);
   const transit = Math.min(
     Math.max(
       limits.minTransit,
@@ -213,13 +218,16 @@ class RouterColumn {
     const target = getPortLocation(first);
     const centre = left + card / 2;
     const height = this.#computeCardHeight(own);
-    add({ kind: "card", label: "", x: centre, y: top + height / 2, width: card, height, target });
+    add({ kind: "card", label: () => "", x: centre, y: top + height / 2, width: card, height, target });
     const head = { y: top + CARD_HEADER_PX / 2 + 2, height: CARD_HEADER_PX - 4 };
-    const router = formatRouterName(first);
-    const split = Math.min(measure("zone", zone), Math.max(card - measure("router", router), card / 2));
+    const router = labelName(formatRouterName(first));
+    const split = Math.min(
+      measure("zone", labelName(zone)),
+      Math.max(card - measure("router", router), card / 2),
+    );
     add({
       kind: "zone",
-      label: zone,
+      label: labelName(zone),
       x: left + split / 2,
       width: split,
       target: { view: "zone", zone },
@@ -230,7 +238,7 @@ class RouterColumn {
     for (const attached of own) {
       const portHeight = this.#computePortHeight(attached);
       const box = { x: centre, y: y + portHeight / 2, width: card, height: portHeight, target };
-      ports.set(attached, add({ kind: "port", label: "", ...box }));
+      ports.set(attached, add({ kind: "port", label: () => "", ...box }));
       const addLine = ({ kind, label }: PortLabel, line: number, from: number, to: number) => {
         const middle = y + PORT_PADDING_PX / 2 + (line + 0.5) * LINE_PX;
         add({ kind, label, x: left + (from + to) / 2, y: middle, width: to - from, height: LINE_PX, target });
@@ -247,7 +255,12 @@ class RouterColumn {
     const width = BADGE_SIZE_PX + (label.length - 1) * BADGE_DIGIT_PX;
     const badge = { x: left + card, y: top, width, height: BADGE_SIZE_PX };
     const findings: ViewLocation = { view: "findings", code: found[0].code };
-    add({ kind: "badge", label, target: findings, ...badge });
+    add({
+      kind: found[0].severity === "error" ? "error-badge" : "warning-badge",
+      label: () => label,
+      target: findings,
+      ...badge,
+    });
   }
 
   #computeCardHeight(ports: readonly AttachedPort[]): number {
@@ -269,12 +282,13 @@ type PortLabel = Pick<SceneBox, "kind" | "label">;
 /** Returns a port's labels. The port's name is used if the port has no address. */
 function listPortLabels({ port }: AttachedPort): Record<"addresses" | "gateways", PortLabel[]> {
   const { addresses, name } = port;
+  const { active, standby } = labelGateways(port);
   const lines = addresses.length === 0 ? [name] : addresses;
   return {
-    addresses: lines.map((label) => ({ kind: "address", label })),
+    addresses: lines.map((line) => ({ kind: "address", label: labelName(line) })),
     gateways: [
-      { kind: port.active === null ? "no-gateway" : "active", label: describeActiveGateway(port) },
-      { kind: "standby", label: describeStandbyGateways(port) },
+      { kind: port.active === null ? "no-gateway" : "active", label: active },
+      { kind: "standby", label: standby },
     ],
   };
 }
@@ -290,7 +304,9 @@ function measureCards(
   const address = findWidest(labels.flatMap(({ addresses }) => addresses));
   const gateway = findWidest(labels.flatMap(({ gateways }) => gateways));
   const headers = ports.map(
-    (attached) => measure("zone", attached.port.zone) + measure("router", formatRouterName(attached)),
+    (attached) =>
+      measure("zone", labelName(attached.port.zone)) +
+      measure("router", labelName(formatRouterName(attached))),
   );
   return { address, card: Math.max(isNarrow ? Math.max(address, gateway) : address + gateway, ...headers) };
 }

@@ -1,8 +1,9 @@
 /** Node and edge styles, shared by the canvas and the SVG export. */
 
+import type { DrawingLabel } from "#analysis/topology/labels";
 import type { BoxKind, SceneBox, SceneEdge } from "./graph-layout.ts";
 import type { Palette } from "./palette.ts";
-import { measureTextWidth, truncateToWidth } from "./palette.ts";
+import { fitLabel, measureTextWidth } from "./palette.ts";
 
 export interface BoxStyle {
   /** The background color, or null for a label without a background. */
@@ -25,7 +26,7 @@ const BASE_BOX_STYLE = {
 } as const;
 
 export function getBoxStyle(kind: BoxKind, palette: Palette): BoxStyle {
-  const { surface, line, muted, foreground, accent, background, danger } = palette;
+  const { surface, line, muted, foreground, accent, background, danger, warning } = palette;
   const transit: BoxStyle = {
     fill: accent,
     border: accent,
@@ -33,6 +34,15 @@ export function getBoxStyle(kind: BoxKind, palette: Palette): BoxStyle {
     radius: 19,
     weight: 600,
     size: 13.5,
+    align: "middle",
+  };
+  const badge: BoxStyle = {
+    fill: danger,
+    border: background,
+    foreground: background,
+    radius: 9,
+    weight: 700,
+    size: 10,
     align: "middle",
   };
   const styles: Readonly<Record<BoxKind, BoxStyle>> = {
@@ -44,15 +54,8 @@ export function getBoxStyle(kind: BoxKind, palette: Palette): BoxStyle {
     active: { ...BASE_BOX_STYLE, foreground, weight: 600 },
     "no-gateway": { ...BASE_BOX_STYLE, foreground: danger, weight: 600 },
     standby: { ...BASE_BOX_STYLE, foreground: muted },
-    badge: {
-      fill: danger,
-      border: background,
-      foreground: background,
-      radius: 9,
-      weight: 700,
-      size: 10,
-      align: "middle",
-    },
+    "error-badge": badge,
+    "warning-badge": { ...badge, fill: warning },
     transit,
     "failed-transit": { ...transit, fill: danger, border: danger, foreground: background },
   };
@@ -88,9 +91,11 @@ export function getLineStyle(
 const TEXT_INSET_PX = 11;
 
 /** Returns the width that a box needs to show a label without truncation. */
-export function measureBoxWidth(kind: BoxKind, label: string, palette: Palette): number {
+export function measureBoxWidth(kind: BoxKind, label: DrawingLabel, palette: Palette): number {
   const { weight, size } = getBoxStyle(kind, palette);
-  return Math.ceil(measureTextWidth(label, `${weight} ${size}px ${palette.font}`)) + 2 * TEXT_INSET_PX;
+  return (
+    Math.ceil(measureTextWidth(label(Infinity), `${weight} ${size}px ${palette.font}`)) + 2 * TEXT_INSET_PX
+  );
 }
 
 export interface BoxLabel {
@@ -100,11 +105,11 @@ export interface BoxLabel {
   readonly shift: number;
 }
 
-/** Truncates and positions the label of a box. */
+/** Shortens and positions the label of a box. */
 export function layoutLabel(box: SceneBox, palette: Palette): BoxLabel {
   const { weight, size, align } = getBoxStyle(box.kind, palette);
   const font = `${weight} ${size}px ${palette.font}`;
-  const text = box.kind === "badge" ? box.label : truncateToWidth(box.label, font, box.width - TEXT_INSET_PX);
+  const text = fitLabel(box.label, font, box.width - TEXT_INSET_PX);
   const width = measureTextWidth(text, font);
   const maxShift = box.width / 2 - TEXT_INSET_PX - width / 2;
   return { text, width, shift: align === "middle" ? 0 : align === "start" ? -maxShift : maxShift };

@@ -39,11 +39,12 @@ function renderBox(box: SceneBox, palette: Palette): SVGElement {
   // inside its box even if the SVG viewer uses a different font.
   const anchor = align === "middle" ? 0 : ((align === "start" ? -1 : 1) * wide) / 2;
   const at = { x: x + shift + anchor, y: y + size * 0.35, "text-anchor": align };
+  const whole = box.label(Infinity);
   const frame = { x: x - width / 2, y: y - height / 2, width, height, rx: radius, fill, stroke: border };
   return s(
     "g",
     {},
-    box.label === text ? null : s("title", {}, box.label),
+    whole === text ? null : s("title", {}, whole),
     fill === null ? null : s("rect", frame),
     text === ""
       ? null

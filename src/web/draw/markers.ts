@@ -7,7 +7,7 @@ import type { MatrixCell } from "../model/matrix-cells.ts";
 import { s } from "../util/dom.ts";
 import type { Palette } from "./palette.ts";
 
-export type MarkerState = Pick<MatrixCell, "state" | "hasFindings">;
+export type MarkerState = Pick<MatrixCell, "state" | "severity">;
 
 /** A shape centered on the origin. */
 export interface MarkerShape {
@@ -18,26 +18,33 @@ export interface MarkerShape {
   readonly width: number;
 }
 
-/** Radius of a marker, including its ring. */
+/** Radius of a marker, including the mark of its findings. */
 export const MARKER_RADIUS_PX = 11;
 
 const DISC = circlePath(6);
-const RING = circlePath(9.5);
+const ERROR_DISC = circlePath(9.5);
+const CROSS = "M-4 -4L4 4M4 -4L-4 4";
+const WARNING_TRIANGLE = "M7 -10.5L10.7 -4H3.3Z";
 const DIAMOND = "M0 -6.8L6.8 0L0 6.8L-6.8 0Z";
 
 function circlePath(r: number): string {
   return `M${r} 0A${r} ${r} 0 1 1 ${-r} 0A${r} ${r} 0 1 1 ${r} 0Z`;
 }
 
-export function getMarkerShapes({ state, hasFindings: found }: MarkerState, palette: Palette): MarkerShape[] {
-  const { accent, danger, background } = palette;
+/** Returns the shapes of a marker. A warning gets only a small mark, because one warning can apply to every cell. */
+export function getMarkerShapes({ state, severity }: MarkerState, palette: Palette): MarkerShape[] {
+  const { accent, danger, warning, background } = palette;
   const plain = { fill: background, width: 2 };
-  const ring = { d: RING, fill: "none", width: 1.6 };
+  if (severity === "error")
+    return [
+      { d: ERROR_DISC, fill: danger, stroke: danger, width: 2 },
+      { d: state === "unbound" ? DIAMOND : CROSS, fill: "none", stroke: background, width: 2 },
+    ];
   return [
     state === "unbound"
       ? { ...plain, d: DIAMOND, stroke: danger }
       : { ...plain, d: DISC, stroke: accent, fill: state === "advertising" ? accent : background },
-    ...(found ? [{ ...ring, stroke: danger }] : []),
+    ...(severity === null ? [] : [{ d: WARNING_TRIANGLE, fill: warning, stroke: background, width: 0.6 }]),
   ];
 }
 

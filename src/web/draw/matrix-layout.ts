@@ -1,9 +1,11 @@
 /** Computes the positions and sizes of the matrix's cells and its sticky row and column headers. */
+import type { DrawingLabel } from "#analysis/topology/labels";
+import { labelName } from "#analysis/topology/labels";
 import type { TopologyElement } from "#analysis/topology/model";
-import type { TopologyIndex } from "../model/topology-index.ts";
+import type { MarkedSeverity, TopologyIndex } from "../model/topology-index.ts";
 import { MARKER_RADIUS_PX } from "./markers.ts";
 import type { Palette } from "./palette.ts";
-import { measureTextWidth, truncateToWidth } from "./palette.ts";
+import { fitLabel, measureTextWidth } from "./palette.ts";
 
 /** A position in the matrix. It refers to a header if `row` or `column` is null, and to a cell otherwise. */
 export interface MatrixPosition {
@@ -11,11 +13,14 @@ export interface MatrixPosition {
   readonly column: number | null;
 }
 
-/** A header label, truncated to fit. */
+/** A header label, shortened to fit. */
 export interface MatrixLabel {
   readonly text: string;
-  /** Whether the resource has errors or warnings. */
-  readonly hasFindings: boolean;
+  readonly severity: MarkedSeverity;
+}
+
+interface LabeledElement extends TopologyElement {
+  readonly label: DrawingLabel;
 }
 
 /** Sizes in pixels. */
@@ -46,18 +51,18 @@ export function computeMatrixLayout(
   { font: family }: Palette,
   availableWidth: number,
 ): MatrixLayout {
-  const { zones } = index.topology;
+  const zones = index.topology.zones.map((zone) => ({ ...zone, label: labelName(zone.name) }));
   const transits = index.topology.transits.map((transit) => ({
     ...transit,
-    name: index.labelTransit(transit),
+    label: index.labelTransit(transit),
   }));
   const scale = Number.parseFloat(getComputedStyle(document.documentElement).fontSize) / 15;
   const size = 13 * scale;
   // Measure each label in a bold font, because a label becomes bold when it is highlighted.
   const font = `600 ${size}px ${family}`;
-  const widest = (all: readonly { readonly name: string }[]) =>
-    Math.max(0, ...all.map(({ name }) => measureTextWidth(name, font)));
-  const wide = Math.min(widest(transits), availableWidth * 0.3, 200 * scale);
+  const widest = (all: readonly LabeledElement[]) =>
+    Math.max(0, ...all.map(({ label }) => measureTextWidth(label(Infinity), font)));
+  const wide = Math.min(widest(transits), availableWidth * 0.5, 240 * scale);
   const names = wide + LABEL_MARGIN_PX;
   const minCellSize = 2 * MARKER_RADIUS_PX + 2;
   const cell = Math.max(Math.floor((availableWidth - names) / Math.max(zones.length, 1)), minCellSize);
@@ -65,9 +70,9 @@ export function computeMatrixLayout(
   const upright = high > cell - 2;
   const head = (upright ? high : size) + LABEL_MARGIN_PX;
   const line = Math.max(24 * scale, minCellSize);
-  const toLabel = (resource: TopologyElement & { readonly name: string }, maxWidth: number): MatrixLabel => ({
-    text: truncateToWidth(resource.name, font, maxWidth),
-    hasFindings: index.getErrorsAndWarnings(resource).length > 0,
+  const toLabel = (resource: LabeledElement, maxWidth: number): MatrixLabel => ({
+    text: fitLabel(resource.label, font, maxWidth),
+    severity: index.getSeverity(resource),
   });
   return {
     rows: transits.map((transit) => toLabel(transit, wide)),

@@ -1,4 +1,6 @@
 /** Renders the matrix of zones and transit switches as SVG. */
+import type { DrawingLabel } from "#analysis/topology/labels";
+import { labelName } from "#analysis/topology/labels";
 import type { TransitDatapath } from "#analysis/topology/model";
 import { buildMatrixRow } from "../model/matrix-cells.ts";
 import type { TopologyIndex } from "../model/topology-index.ts";
@@ -6,18 +8,18 @@ import { s } from "../util/dom.ts";
 import { createSvgDocument } from "./graph-svg.ts";
 import { renderMarkerAt } from "./markers.ts";
 import type { Palette } from "./palette.ts";
-import { truncateToWidth } from "./palette.ts";
+import { fitLabel } from "./palette.ts";
 
 const [CELL_SIZE_PX, HEADER_SIZE_PX, FONT_SIZE_PX] = [26, 190, 12];
 
 export function renderMatrixSvg(index: TopologyIndex, palette: Palette): SVGSVGElement {
   const { zones, transits } = index.topology;
   const { foreground, font } = palette;
-  const short = (text: string) => truncateToWidth(text, `${FONT_SIZE_PX}px ${font}`, HEADER_SIZE_PX - 14);
+  const short = (label: DrawingLabel) => fitLabel(label, `${FONT_SIZE_PX}px ${font}`, HEADER_SIZE_PX - 14);
   const style = { fill: foreground, "font-size": FONT_SIZE_PX };
   const heads = zones.map(({ name }, column) => {
     const [x, y] = [HEADER_SIZE_PX + (column + 0.5) * CELL_SIZE_PX + FONT_SIZE_PX / 3, HEADER_SIZE_PX - 10];
-    return s("text", { x, y, transform: `rotate(-90 ${x} ${y})`, ...style }, short(name));
+    return s("text", { x, y, transform: `rotate(-90 ${x} ${y})`, ...style }, short(labelName(name)));
   });
   const rows = transits.flatMap((transit, row) => {
     const y = HEADER_SIZE_PX + (row + 0.5) * CELL_SIZE_PX;

@@ -128,7 +128,7 @@ export class MarkerSpriteCache {
   }
 
   draw(context: CanvasRenderingContext2D, marker: MarkerState, x: number, y: number): void {
-    const key = `${marker.state} ${marker.hasFindings} ${devicePixelRatio}`;
+    const key = `${marker.state} ${marker.severity} ${devicePixelRatio}`;
     const sprite = this.#sprites.get(key) ?? this.#renderSprite(marker);
     this.#sprites.set(key, sprite);
     context.drawImage(
@@ -188,12 +188,12 @@ function paintLabel(
   context.textAlign = orientation === "column" ? "center" : "left";
   const below = orientation === "column" ? size - head : size * 0.35;
   context.fillText(name.text, orientation === "upright" ? LABEL_MARGIN_PX - 4 : 0, below);
-  if (name.hasFindings) {
+  if (name.severity !== null) {
     const places = { row: [names - 11, 0], column: [0, -9], upright: [6, 0] };
     const [at = 0, up = 0] = places[orientation];
     context.beginPath();
     context.arc(at, up, 3, 0, 2 * Math.PI);
-    context.fillStyle = palette.danger;
+    context.fillStyle = name.severity === "error" ? palette.danger : palette.warning;
     context.fill();
   }
   context.restore();

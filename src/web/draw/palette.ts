@@ -2,6 +2,8 @@
  * The page's colors and font. They are needed for canvas and SVG output, where the page's CSS has no effect.
  */
 
+import type { DrawingLabel } from "#analysis/topology/labels";
+
 const COLORS = [
   "foreground",
   "muted",
@@ -14,6 +16,7 @@ const COLORS = [
   "on-accent",
   "tint",
   "danger",
+  "warning",
 ] as const;
 type Color = (typeof COLORS)[number];
 
@@ -44,10 +47,21 @@ export function measureTextWidth(text: string, font: string): number {
   return context.measureText(text).width;
 }
 
-/** Truncates a string to fit within `width`, and marks the truncation with an ellipsis. */
-export function truncateToWidth(text: string, font: string, width: number): string {
-  if (measureTextWidth(text, font) <= width) return text;
-  let end = text.length - 1;
-  while (end > 1 && measureTextWidth(`${text.slice(0, end)}…`, font) > width) end--;
-  return `${text.slice(0, end)}…`;
+/** A shorter name could not be recognized. */
+const MIN_NAME_LENGTH = 5;
+
+/** The length of the names in a label whose other words already need more than the intended width. */
+export const CRAMPED_NAME_LENGTH = 12;
+
+/** Shortens the names in a label as far as necessary to fit within `width` pixels. It may still not fit. */
+export function fitLabel(label: DrawingLabel, font: string, width: number): string {
+  const whole = label(Infinity);
+  if (measureTextWidth(whole, font) <= width) return whole;
+  let [fitting, tooLong] = [MIN_NAME_LENGTH, whole.length];
+  while (tooLong - fitting > 1) {
+    const length = Math.floor((fitting + tooLong) / 2);
+    if (measureTextWidth(label(length), font) <= width) fitting = length;
+    else tooLong = length;
+  }
+  return label(fitting);
 }

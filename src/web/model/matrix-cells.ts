@@ -3,7 +3,7 @@
 import type { TopologyPort, TransitDatapath } from "#analysis/topology/model";
 import { isPortBound } from "#analysis/topology/port-gateways";
 import { groupByKeys } from "#core/util/group-by";
-import type { TopologyIndex } from "./topology-index.ts";
+import type { MarkedSeverity, TopologyIndex } from "./topology-index.ts";
 import { getPortLocation, getTransitLocation } from "./topology-index.ts";
 import type { ViewLocation } from "./view-location.ts";
 
@@ -20,8 +20,8 @@ export interface MatrixCell {
   readonly ports: readonly TopologyPort[];
   readonly state: MatrixCellState;
   readonly routes: number;
-  /** Whether any of the ports has an error or warning. */
-  readonly hasFindings: boolean;
+  /** The highest severity of the ports' findings. */
+  readonly severity: MarkedSeverity;
 }
 
 /**
@@ -41,7 +41,7 @@ export function buildMatrixRow(index: TopologyIndex, transit: TransitDatapath): 
         ports,
         state: !isBound ? "unbound" : routes > 0 ? "advertising" : "bound",
         routes,
-        hasFindings: index.getErrorsAndWarnings(...ports).length > 0,
+        severity: index.getSeverity(...ports),
       },
     ];
   });

@@ -1,8 +1,11 @@
 /** Builds the lookup tables that the views use to query a topology. */
 
+import type { DrawingLabel } from "#analysis/topology/labels";
+import { labelWithState } from "#analysis/topology/labels";
 import type {
   DoctorFinding,
   Topology,
+  TopologyDestination,
   TopologyElement,
   TopologyPort,
   TopologyTenant,
@@ -27,6 +30,9 @@ export interface IncomingRoute {
   readonly outcome: TransitRoute["outcomes"][number];
   readonly port: string;
 }
+
+/** The severity with which a drawing marks a resource; null for no mark. */
+export type MarkedSeverity = "error" | "warning" | null;
 
 export class TopologyIndex {
   readonly topology: Topology;
@@ -75,9 +81,8 @@ export class TopologyIndex {
   }
 
   /** Returns a label for a drawing, such as "ts1 (failed)". A healthy transit datapath has only its name. */
-  labelTransit(transit: TransitDatapath): string {
-    const state = this.getTransitState(transit);
-    return state === "healthy" ? transit.name : `${transit.name} (${state})`;
+  labelTransit(transit: TransitDatapath): DrawingLabel {
+    return labelWithState(transit.name, this.getTransitState(transit));
   }
 
   /** Returns the name of the tenant by tag that a route belongs to, or else that of its transit switch. */
@@ -88,6 +93,16 @@ export class TopologyIndex {
   getPorts(zone: string, router?: string): readonly AttachedPort[] {
     const all = this.#byZone.get(zone) ?? [];
     return router === undefined ? all : all.filter(({ port }) => port.router === router);
+  }
+
+  /** Returns the paths that start or end at a router. */
+  getRouterPaths(zone: string, router: string): TopologyDestination[] {
+    const isOwn = (end: Pick<TopologyDestination, "zone" | "router">) =>
+      end.zone === zone && end.router === router;
+    return this.topology.destinations.flatMap((destination) => {
+      const sources = isOwn(destination) ? destination.sources : destination.sources.filter(isOwn);
+      return sources.length === 0 ? [] : { ...destination, sources };
+    });
   }
 
   /** Returns the other ports that are on the same transit switches or transit routers as `ports`. */
@@ -112,6 +127,12 @@ export class TopologyIndex {
   /** Like `getFindings`, but omits the notes. */
   getErrorsAndWarnings(...resources: readonly Pick<TopologyElement, "findings">[]): DoctorFinding[] {
     return this.getFindings(...resources).filter(({ severity }) => severity !== "note");
+  }
+
+  /** Returns the highest severity of the resources' findings; null if they have only notes or no findings. */
+  getSeverity(...resources: readonly Pick<TopologyElement, "findings">[]): MarkedSeverity {
+    const [worst] = this.getFindings(...resources);
+    return worst === undefined || worst.severity === "note" ? null : worst.severity;
   }
 
   /** Returns the routes that originate at a port, including filtered ones. */

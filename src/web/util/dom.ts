@@ -28,7 +28,10 @@ export function s<K extends keyof SVGElementTagNameMap>(
   attributes: Attributes = {},
   ...children: readonly Child[]
 ): SVGElementTagNameMap[K] {
-  return populateElement(document.createElementNS("http://www.w3.org/2000/svg", tag), attributes, children);
+  const element = document.createElementNS("http://www.w3.org/2000/svg", tag);
+  // Keeps consecutive spaces in a saved file, which has no style sheet.
+  if (tag === "text") element.setAttributeNS("http://www.w3.org/XML/1998/namespace", "xml:space", "preserve");
+  return populateElement(element, attributes, children);
 }
 
 function populateElement<E extends Element>(
