@@ -19,6 +19,7 @@ import { listHeldRoutes } from "#core/sync/reconcilers/index";
 import { is, requireArguments } from "#core/util/arguments";
 import { selectDistinct } from "#core/util/group-by";
 import { getOrCreate } from "#core/util/maps";
+import { compareNatural } from "#core/util/natural-order";
 import type { DomainRows } from "#deployment/domains/domain-rows";
 import {
   getAllDomainRows,
@@ -66,6 +67,7 @@ import type { LearnResult, LearnState } from "./rules/learn-results.ts";
 import { evaluateLearning, prefersDynamicRoute } from "./rules/learn-results.ts";
 import type { StaticPath } from "./static-paths.ts";
 import { listStaticPaths } from "./static-paths.ts";
+import { groupTenantsByMatch } from "./tenant-matches.ts";
 import type { UnattachedLearner } from "./unattached-learner.ts";
 import { findUnattachedLearner } from "./unattached-learner.ts";
 
@@ -194,12 +196,60 @@ export function explainRoute(
   );
 }
 
-/** @param selected empty for all domains */
+/** The verdicts, in the order in which the matches of several tenants are listed. */
+const VERDICT_ORDER: readonly RouteVerdict[] = [
+  "rejected",
+  "not-found",
+  "unknown",
+  "advertised",
+  "static",
+  "learned",
+];
+
+/**
+ * Like `explainRoute`, but resolves an address in each tenant separately, unless the query names a router. Returns one
+ * explanation for each prefix that is the longest match in a tenant, problems first.
+ */
+export function explainRouteInTenants(
+  rawDeployment: DeploymentState,
+  query: RouteQuery,
+  allPrefixes?: ReadonlySet<string>,
+): [RouteExplanation, ...RouteExplanation[]] {
+  const longest = explainRoute(rawDeployment, query, allPrefixes);
+  const deployment = omitIgnoredOptions(rawDeployment);
+  if (parseAddress(query.text) === null || listQueryDomains(deployment, query).length > 0) return [longest];
+  const matches = withMemoization(deployment, () => groupTenantsByMatch(deployment, query.text));
+  if ([...matches.keys()].every((prefix) => prefix === longest.prefix)) return [longest];
+  const all = [
+    // The longest prefix can belong to a router that is not interconnected.
+    ...(matches.has(longest.prefix ?? "") ? [] : [longest]),
+    ...Array.from(matches, ([prefix, domains]) =>
+      explainInDomains(deployment, query, [...domains], undefined, prefix),
+    ),
+  ];
+  // A zone in `from` or `to` excludes the tenants that are not in that zone.
+  const [first = longest, ...others] = all
+    .filter(
+      ({ paths, aggregate, unattached }) => (paths.length > 0 || aggregate !== null) && unattached === null,
+    )
+    .sort(
+      (a, b) =>
+        VERDICT_ORDER.indexOf(a.verdict) - VERDICT_ORDER.indexOf(b.verdict) ||
+        compareNatural(a.prefix ?? "", b.prefix ?? ""),
+    );
+  return [first, ...others];
+}
+
+/**
+ * @param selected empty for all domains
+ * @param match the prefix to explain for an address; default: the longest in the domains
+ */
 function explainInDomains(
   deployment: DeploymentState,
   query: RouteQuery,
   selected: readonly RoutingDomain[],
   allPrefixes: ReadonlySet<string> | undefined,
+  match?: string,
 ): RouteExplanation {
   const { text, from } = query;
   return withMemoization(deployment, () => {
@@ -210,8 +260,8 @@ function explainInDomains(
     // The rules would reject every route if they were evaluated against an IC database that was not read.
     const { hasIc } = deployment;
     const zones = [...deployment.zones.values()].filter((zone) => hasIc || !isLoaded(zone));
-    const { network, offers } = getOrCreate(getOfferCache(domain), text, () => {
-      const network = resolveQueryNetwork(networks, text);
+    const { network, offers } = getOrCreate(getOfferCache(domain), match ?? text, () => {
+      const network = match ?? resolveQueryNetwork(networks, text);
       const evaluate = (zone: ZoneState) => evaluateAdvertising(deployment, zone, network, domain);
       return { network, offers: network === null ? [] : zones.flatMap(evaluate) };
     });

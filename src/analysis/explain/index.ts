@@ -22,7 +22,7 @@ export type {
   RouteSummary,
   RouteVerdict,
 } from "./explain.ts";
-export { explainRoute, summarizeRoutes } from "./explain.ts";
+export { explainRoute, explainRouteInTenants, summarizeRoutes } from "./explain.ts";
 export type { NearbyPrefix } from "./prefix-lookup.ts";
 export type { RouteOverride } from "./route-overrides.ts";
 export type { StaticPath } from "./static-paths.ts";

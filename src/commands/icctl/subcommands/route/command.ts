@@ -1,7 +1,6 @@
 import { existsSync } from "node:fs";
 import { Command, InvalidArgumentError } from "commander";
-import type { RouteExplanation } from "#analysis/explain/index";
-import { explainRoute } from "#analysis/explain/index";
+import { explainRouteInTenants } from "#analysis/explain/index";
 import type { DeploymentOptions } from "#commands/icctl/databases/read-deployment";
 import { addDeploymentOptions } from "#commands/icctl/databases/read-deployment";
 import { readDeploymentForPrefix } from "#commands/icctl/databases/read-prefix";
@@ -26,7 +25,7 @@ import { createNameAnnotator } from "#deployment/names/neutron-names";
 import type { RouterSelector } from "#deployment/names/router-selector";
 import { requireRouterSelector } from "#deployment/names/router-selector";
 import { listPeerZones } from "#deployment/state/deployment-state";
-import { formatRouteExplanation } from "./format.ts";
+import { formatRouteMatches } from "./format.ts";
 import { routeListCommand } from "./list.ts";
 
 interface ExplainOptions extends DeploymentOptions {
@@ -40,7 +39,7 @@ interface ExplainOptions extends DeploymentOptions {
 export function routeCommand(): Command {
   const explain = new Command("explain")
     .description("Explain why a route is or is not advertised and learned")
-    .argument("<PREFIX|IP>", "Prefix, or an address to look up by longest prefix match")
+    .argument("<PREFIX|IP>", "Prefix, or an address to look up by longest prefix match in each tenant")
     .option("--source <ZONE[/ROUTER]>", "Only routes from this zone or router", parseZoneRouter)
     .option("--to <ZONE[/ROUTER]>", "Only routes to this zone or router", parseZoneRouter)
     .option("-v, --verbose", "Show every rule evaluation")
@@ -79,17 +78,19 @@ async function runRouteExplain(text: string, options: ExplainOptions): Promise<n
   });
   const source = options.source ? requireRouterSelector(deployment, options.source) : null;
   const to = options.to ? requireRouterSelector(deployment, options.to) : null;
-  const found: RouteExplanation = explainRoute(deployment, { text, from: source, to }, knownPrefixes);
+  const matches = explainRouteInTenants(deployment, { text, from: source, to }, knownPrefixes);
+  const [found, ...otherMatches] = matches;
   // A database row can contain an invalid prefix, and the user may ask about that prefix. Therefore, reject
   // an invalid prefix only if it does not appear in any row.
   if (found.paths.length === 0 && parsePrefix(text) === null)
     throw new CommandError(`${toPrintable(text)} is not a valid prefix or IP address`);
-  if (options.json === true) printJson("route explain", found);
+  if (options.json === true)
+    printJson("route explain", { ...found, ...(otherMatches.length > 0 && { otherMatches }) });
   else {
     const palette = await selectPalette(process.stdout, process.env, ctlTargets);
     printVerdict(
-      formatRouteExplanation(
-        found,
+      formatRouteMatches(
+        matches,
         options.verbose === true,
         palette,
         createNameAnnotator(deployment),
@@ -101,7 +102,8 @@ async function runRouteExplain(text: string, options: ExplainOptions): Promise<n
   const isWrong = found.verdict === "rejected" || found.verdict === "not-found";
   const hasFindings =
     (isWrong && meetsFailThreshold("error", options.failOn)) ||
-    (found.failedComponents.length > 0 && meetsFailThreshold("warning", options.failOn));
+    (matches.some(({ failedComponents }) => failedComponents.length > 0) &&
+      meetsFailThreshold("warning", options.failOn));
   const status = hasFindings ? EXIT_STATUS.findings : EXIT_STATUS.ok;
   return reportUnreadableZones(
     "route explain",

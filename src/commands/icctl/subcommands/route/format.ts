@@ -26,6 +26,29 @@ import { formatCountedNoun } from "#core/util/counted-noun";
 import { MAX_LISTED_NAMES } from "#core/util/summarize-names";
 import type { NameAnnotator } from "#deployment/names/neutron-names";
 
+/** Formats the explanation of each prefix that is the longest match for an address in a tenant. */
+export function formatRouteMatches(
+  matches: readonly [RouteExplanation, ...RouteExplanation[]],
+  verbose: boolean,
+  palette: TerminalPalette,
+  annotate: NameAnnotator,
+  selection: SelectionOptions,
+): string {
+  const format = (found: RouteExplanation) =>
+    formatRouteExplanation(found, verbose, palette, annotate, selection);
+  const [first] = matches;
+  if (matches.length === 1) return format(first);
+  const summary = `${first.query} has ${matches.length} longest matches, in different tenants. To select a tenant, use --switch, or name a router with --source or --to.`;
+  const shown = verbose ? matches : matches.slice(0, MAX_DISPLAYED_MATCHES);
+  const rest = matches
+    .slice(shown.length)
+    .map((found) => `${palette.wrap(annotate(formatRouteVerdict(found)))}\n`);
+  return [`${palette.wrap(summary)}\n`, ...shown.map(format), ...rest].join("\n");
+}
+
+/** Number of matches that are explained without `--verbose`. The others have only their verdict. */
+const MAX_DISPLAYED_MATCHES = 3;
+
 /**
  * Formats a route explanation: the verdict, the rule results for each path, the competing routes and the next
  * steps.
