@@ -29,7 +29,7 @@ import { buildView } from "./views/registry.ts";
 import type { WebView } from "./views/view.ts";
 
 export class WebApp {
-  readonly #search = new SearchBox();
+  readonly #search: SearchBox;
   readonly #main = h("main", { id: "main" });
   readonly #notice = new PageNotice();
   readonly #eventLog = new EventLog();
@@ -46,6 +46,7 @@ export class WebApp {
   /** @param isLive whether the page receives topology updates */
   constructor(root: HTMLElement, isLive: boolean) {
     this.#isLive = isLive;
+    this.#search = new SearchBox(isLive);
     const theme = iconButton("theme", "Toggle dark mode", () => {
       toggleTheme();
       this.#render();

@@ -34,6 +34,8 @@ export { analyzeLocalPaths, hasLocalPaths } from "./local-paths.ts";
 export { getProbedPairs } from "./probed-paths.ts";
 export { formatTraceArguments } from "./probes/probes.ts";
 export { analyzeReachability, analyzeReachabilityInSteps } from "./reachability.ts";
+export type { TenantNetwork } from "./tenant-networks.ts";
+export { listTenantNetworks } from "./tenant-networks.ts";
 
 // The comparison with an earlier state.
 

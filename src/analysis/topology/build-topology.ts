@@ -1,5 +1,6 @@
 import { hasGatewayDrainRecord } from "#core/model/index";
 import { compareNatural } from "#core/util/natural-order";
+import { suggestArgv } from "#core/util/suggested-commands";
 import { usesIpsec } from "#deployment/gateways/tunnels";
 import { listZoneComponents } from "#deployment/liveness/zone-components";
 import { getTenantSelection } from "#deployment/scope/selected-tenants";
@@ -8,6 +9,7 @@ import { findView, isLoaded, isPeer, iterateDumps } from "#deployment/state/depl
 import type { DoctorReport } from "../doctor/index.ts";
 import { groupByCause } from "../doctor/index.ts";
 import type { PathGroup } from "../paths/paths.ts";
+import { listTenantNetworks } from "../reachability/index.ts";
 import { listSelectedPaths, omitOtherTenants, selectTransitStatuses } from "../status/attribution.ts";
 import { listNextSteps } from "../status/next-steps.ts";
 import type { DeploymentStatus, ZoneStatus } from "../status/status.ts";
@@ -85,6 +87,10 @@ export function assembleTopology(
     ...summarizeZone(status, zone, transits, causes),
   }));
   const { routes, ruleChains } = buildTransitRoutes(deployment, transits, hasTransit);
+  const tenantNames = new Set(tenants.map(({ name }) => name));
+  const networks = listTenantNetworks(deployment).filter(
+    (network) => selection === null || network.tenants.some((name) => tenantNames.has(name)),
+  );
   const timestamps = [...iterateDumps(deployment.dumps)].map(([, dump]) => dump.timestamp).sort();
   return {
     state: shown.state,
@@ -100,7 +106,9 @@ export function assembleTopology(
     tenants,
     ruleChains,
     routes: routes.toSorted(byPrefix),
+    networks,
     destinations: buildDestinations(paths),
+    traceCommand: suggestArgv("trace", "SOURCE", "TARGET"),
     findings,
     unavailable: status.unavailable,
   };

@@ -12,3 +12,4 @@ export {
   isPortBound,
   NO_ACTIVE_GATEWAY,
 } from "./port-gateways.ts";
+export { findVmPorts } from "./vm-ports.ts";

@@ -5,6 +5,7 @@ import type { UnavailableDatabase } from "#deployment/state/deployment-state";
 import type { DoctorFinding } from "../doctor/index.ts";
 import type { RouteState, RuleResult } from "../explain/index.ts";
 import type { PathNetwork, PathVerdict } from "../paths/paths.ts";
+import type { TenantNetwork } from "../reachability/index.ts";
 import type { NextStep } from "../status/next-steps.ts";
 import type { HealthState, StageResult, StatusReport } from "../status/status.ts";
 import type { DeploymentVerdict } from "../status/verdict.ts";
@@ -225,14 +226,47 @@ export interface Topology extends Pick<StatusReport, "state"> {
   readonly tenants: readonly TopologyTenant[];
   readonly routes: readonly TransitRoute[];
   readonly ruleChains: readonly RuleChain[];
+  /** The networks of all tenants, including those without paths. Default routes and aggregates are not networks. */
+  readonly networks: readonly TenantNetwork[];
   /** The result of `analyzeReachability`. */
   readonly destinations: readonly TopologyDestination[];
+  /** The command that traces a packet in this deployment, with the placeholders SOURCE and TARGET. */
+  readonly traceCommand: readonly string[];
   readonly findings: readonly DoctorFinding[];
   /** The databases that are missing from the topology. */
   readonly unavailable: readonly UnavailableDatabase[];
 }
 
-export type { DoctorFinding, HealthState, NextStep, PathVerdict, RouteState, RuleResult, StageResult };
+export type {
+  DoctorFinding,
+  HealthState,
+  NextStep,
+  PathVerdict,
+  RouteState,
+  RuleResult,
+  StageResult,
+  TenantNetwork,
+};
+
+/** The switch port of a VM or a pod. */
+export interface VmPort {
+  readonly name: string;
+  /** The name that OpenStack shows for the port; absent unless Neutron has named it. */
+  readonly neutronName?: string;
+  readonly zone: string;
+  readonly switch: string | null;
+  /** @example ["10.0.1.2"] */
+  readonly addresses: readonly string[];
+  /** The router ports that are connected to the switch; see `TenantNetwork.routerPort`. */
+  readonly routerPorts: readonly string[];
+}
+
+/** The result of a search for VM ports. */
+export interface VmPortMatches {
+  readonly vms: readonly VmPort[];
+  /** The number of further ports that match. */
+  readonly omitted: number;
+}
 
 /** An entry of the event log. */
 export interface ActivityEntry {

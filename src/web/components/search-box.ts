@@ -2,98 +2,139 @@
 
 import type { SearchResult, TopologySearch } from "../model/search.ts";
 import { formatLocationHash } from "../model/view-location.ts";
+import { VmLookup } from "../model/vm-lookup.ts";
 import { h, icon } from "../util/dom.ts";
+import { formatQuantity } from "../util/format.ts";
+import { listSearchNotes, renderSearchResult } from "./search-results.ts";
+
+const INITIAL_RESULTS = 8;
+/** The number of results that each expansion of the list adds. */
+const RESULTS_PER_PAGE = 250;
 
 export class SearchBox {
   readonly element: HTMLElement;
   readonly #input = h("input", {
     type: "search",
     role: "combobox",
-    placeholder: "Find a zone, gateway, switch, router or prefix",
-    "aria-label": "Find a zone, gateway, switch, router, address or prefix",
+    placeholder: "Find an address, network, router, zone or gateway",
+    "aria-label": "Find an address, network, router, switch, zone or gateway",
     "aria-expanded": "false",
     "aria-controls": "hits",
     "aria-autocomplete": "list",
     autocomplete: "off",
+    autocapitalize: "off",
     spellcheck: "false",
   });
   readonly #list = h("ul", { id: "hits", role: "listbox", "aria-label": "Search results" });
+  readonly #notes = h("p", { "aria-live": "polite" });
+  readonly #popup = h("div", { class: "popup", hidden: true }, this.#list, this.#notes);
+  readonly #vms: VmLookup | null;
   #search: TopologySearch | null = null;
   #results: readonly SearchResult[] = [];
+  #limit = INITIAL_RESULTS;
+  /** The position of the selected row. The row after the shown results expands the list. */
   #selectedIndex = 0;
 
-  constructor() {
-    this.#list.hidden = true;
-    this.#input.addEventListener("input", () => this.#updateResults());
+  /** @param isLive whether a monitor serves the page, and can search for VM ports */
+  constructor(isLive: boolean) {
+    this.#vms = isLive ? new VmLookup(() => this.#refresh()) : null;
+    this.#input.addEventListener("input", () => this.#startQuery());
     this.#input.addEventListener("focus", () => {
       this.#search?.ensureIndex();
-      this.#updateResults();
+      this.#startQuery();
     });
-    this.#input.addEventListener("blur", () => this.#close());
+    this.#input.addEventListener("blur", () => {
+      this.#vms?.setName("");
+      this.#setOpen(false);
+    });
     this.#input.addEventListener("keydown", (event) => this.#onKey(event));
-    // Listen for pointerdown instead of click, because the input's blur event hides the result list before
-    // the click event fires.
-    this.#list.addEventListener("pointerdown", (event) => {
-      event.preventDefault();
+    // Keep the focus in the input, because its blur event would hide the list before the click.
+    this.#popup.addEventListener("mousedown", (event) => event.preventDefault());
+    this.#list.addEventListener("click", (event) => {
       const row = event.target instanceof Element ? event.target.closest("li") : null;
-      if (row !== null) this.#openResult([...this.#list.children].indexOf(row));
+      if (row !== null) this.#activateRow([...this.#list.children].indexOf(row));
     });
-    this.element = h("div", { class: "search", role: "search" }, icon("search"), this.#input, this.#list);
+    this.element = h("div", { class: "search", role: "search" }, icon("search"), this.#input, this.#popup);
   }
 
   /** Sets the topology to be searched. */
   set search(search: TopologySearch) {
     this.#search = search;
-    if (document.activeElement === this.#input) this.#updateResults();
+    this.#refresh();
   }
 
   focus(): void {
     this.#input.select();
   }
 
-  #updateResults(): void {
-    this.#results = this.#search?.find(this.#input.value) ?? [];
+  #startQuery(): void {
+    this.#limit = INITIAL_RESULTS;
     this.#selectedIndex = 0;
-    const hasQuery = this.#input.value.trim() !== "";
-    const rows = this.#results.map(({ kind, name, detail }, i) =>
-      h(
-        "li",
-        { role: "option", id: `hit${i}` },
-        h("small", {}, kind),
-        h("span", {}, name),
-        h("small", {}, detail),
-      ),
-    );
-    const nothing = h(
-      "li",
-      { role: "option", "aria-disabled": "true", class: "none" },
-      "No matching name or prefix",
-    );
-    this.#list.replaceChildren(...(rows.length > 0 ? rows : [nothing]));
-    this.#list.hidden = !hasQuery;
-    this.#input.setAttribute("aria-expanded", String(hasQuery));
+    this.#refresh();
+    this.#list.scrollTop = 0;
+  }
+
+  /** Searches again. A result that the user has moved to stays selected, even if its position changes. */
+  #refresh(): void {
+    const search = this.#search;
+    if (search === null || document.activeElement !== this.#input) return;
+    const query = this.#input.value.trim();
+    this.#vms?.setName(search.parseAddress(query) === null ? query : "");
+    const found = this.#vms?.result;
+    const selected = this.#selectedIndex === 0 ? undefined : this.#results[this.#selectedIndex];
+    this.#results = search.find(query, typeof found === "object" ? found?.vms : undefined);
+    const position = this.#results
+      .slice(0, this.#limit + 1)
+      .findIndex((result) => isSameResult(result, selected));
+    this.#selectedIndex = Math.max(position, 0);
+    this.#notes.textContent = listSearchNotes(search, query, this.#results, this.#vms).join(" ");
+    this.#renderRows();
+    this.#setOpen(query !== "");
+  }
+
+  #renderRows(): void {
+    const rows = this.#results.slice(0, this.#limit).map(renderSearchResult);
+    const omitted = this.#results.length - rows.length;
+    const part = omitted > RESULTS_PER_PAGE ? `${RESULTS_PER_PAGE} of ` : "";
+    if (omitted > 0)
+      rows.push(
+        h("li", { role: "option", class: "expand" }, `Show ${part}${formatQuantity(omitted, "more result")}`),
+      );
+    for (const [i, row] of rows.entries()) row.id = `hit${i}`;
+    this.#list.replaceChildren(...rows);
+    this.#list.hidden = rows.length === 0;
     this.#highlightSelection();
   }
 
   #highlightSelection(): void {
     for (const [i, row] of [...this.#list.children].entries())
-      row.setAttribute("aria-selected", String(i === this.#selectedIndex && this.#results.length > 0));
+      row.setAttribute("aria-selected", String(i === this.#selectedIndex));
     if (this.#results.length > 0)
       this.#input.setAttribute("aria-activedescendant", `hit${this.#selectedIndex}`);
     else this.#input.removeAttribute("aria-activedescendant");
   }
 
-  #close(): void {
-    this.#list.hidden = true;
-    this.#input.setAttribute("aria-expanded", "false");
+  #setOpen(isOpen: boolean): void {
+    this.#popup.hidden = !isOpen;
+    this.#input.setAttribute("aria-expanded", String(isOpen && this.#results.length > 0));
   }
 
-  #openResult(resultIndex: number): void {
-    const hit = this.#results[resultIndex];
-    if (hit === undefined) return;
+  #activateRow(position: number): void {
+    const result = this.#results[position];
+    if (result === undefined) return;
+    if (position === this.#limit) {
+      this.#limit += RESULTS_PER_PAGE;
+      this.#selectedIndex = position;
+      this.#renderRows();
+      return;
+    }
+    this.#clear();
+    location.hash = formatLocationHash(result.target);
+  }
+
+  #clear(): void {
     this.#input.value = "";
     this.#input.blur();
-    location.hash = formatLocationHash(hit.target);
   }
 
   #onKey(event: KeyboardEvent): void {
@@ -101,14 +142,20 @@ export class SearchBox {
     const step = steps[event.key];
     if (step !== undefined) {
       event.preventDefault();
-      const number = this.#results.length;
-      this.#selectedIndex = number === 0 ? 0 : (this.#selectedIndex + step + number) % number;
+      const rows = this.#list.children;
+      this.#selectedIndex = rows.length === 0 ? 0 : (this.#selectedIndex + step + rows.length) % rows.length;
       this.#highlightSelection();
-    } else if (event.key === "Enter") this.#openResult(this.#selectedIndex);
+      rows[this.#selectedIndex]?.scrollIntoView({ block: "nearest" });
+    } else if (event.key === "Enter") this.#activateRow(this.#selectedIndex);
     else if (event.key === "Escape") {
       event.stopPropagation();
-      this.#input.value = "";
-      this.#input.blur();
+      this.#clear();
     }
   }
+}
+
+function isSameResult(result: SearchResult, other: SearchResult | undefined): boolean {
+  return (
+    result.name === other?.name && formatLocationHash(result.target) === formatLocationHash(other.target)
+  );
 }

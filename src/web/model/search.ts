@@ -1,36 +1,28 @@
 /** Searches the topology by name, address or prefix. */
 
-import { describePortRouter } from "#analysis/topology/model";
-import type { Address, Prefix } from "#core/net/prefix";
-import { formatPrefix, parseAddress, parsePrefix, prefixContains } from "#core/net/prefix";
-import { selectDistinct } from "#core/util/group-by";
+import type { Topology, VmPort } from "#analysis/topology/model";
+import { EXACT_RANK, rankNames } from "#analysis/topology/name-match";
+import { formatAddress, formatSupernet, isHostPrefix, parsePrefix } from "#core/net/prefix";
+import type { PrefixHealth } from "./networks.ts";
+import { NetworkIndex, rankHealth } from "./networks.ts";
+import type { SearchEntry } from "./search-entries.ts";
+import { createNetworkEntry, listSearchEntries } from "./search-entries.ts";
+import type { AddressQuery } from "./search-query.ts";
+import { parseAddressQuery } from "./search-query.ts";
 import type { TopologyIndex } from "./topology-index.ts";
-import { getPortLocation, getTransitLocation } from "./topology-index.ts";
-import type { ViewLocation } from "./view-location.ts";
 
-export interface SearchResult {
-  readonly kind: string;
-  readonly name: string;
-  /**
-   * Additional text for a search result. The text describes either where the resource is in the topology or
-   * why the resource matches the query.
-   */
-  readonly detail: string;
-  readonly target: ViewLocation;
-}
-
-interface SearchEntry extends SearchResult {
-  /** The searchable text, in lower case. */
-  readonly text: string;
+/** A match of a query. */
+export interface SearchResult extends SearchEntry {
+  /** Set if the result has a network. */
+  readonly health?: PrefixHealth;
 }
 
 interface SearchIndex {
   readonly entries: readonly SearchEntry[];
-  readonly networks: readonly Prefix[];
+  readonly networks: NetworkIndex;
 }
 
-const MAX_RESULTS = 12;
-
+/** The search in one topology. */
 export class TopologySearch {
   readonly #topologyIndex: TopologyIndex;
   #index: SearchIndex | null = null;
@@ -39,95 +31,100 @@ export class TopologySearch {
     this.#topologyIndex = index;
   }
 
+  /** The topology that is searched. */
+  get topology(): Topology {
+    return this.#topologyIndex.topology;
+  }
+
   /** Builds the search index if necessary. Call this method early, so that the first query is fast. */
   ensureIndex(): SearchIndex {
-    this.#index ??= {
-      entries: [...generateEntries(this.#topologyIndex)],
-      networks: [...this.#topologyIndex.networks].flatMap((network) => parsePrefix(network) ?? []),
-    };
+    if (this.#index !== null) return this.#index;
+    const networks = new NetworkIndex(this.#topologyIndex.topology);
+    this.#index = { networks, entries: listSearchEntries(this.#topologyIndex, networks) };
     return this.#index;
   }
 
-  /** Returns the matches, best first. For an address, the best match is the longest matching prefix. */
-  find(text: string): SearchResult[] {
+  /** Returns the address or prefix of a query, or null if the query is a name. */
+  parseAddress(text: string): AddressQuery | null {
+    return parseAddressQuery(text.trim().toLowerCase(), this.#topologyIndex.zones.keys());
+  }
+
+  /**
+   * Returns all matches: exact ones first, and failures first among equals. An address matches the most specific
+   * network of each tenant, and never a route.
+   *
+   * @param vms the VM ports that the monitor has found for the query
+   */
+  find(text: string, vms: readonly VmPort[] = []): SearchResult[] {
     const query = text.trim().toLowerCase();
     if (query === "") return [];
-    const covering = this.#findCoveringPrefixes(parsePrefix(query) ?? parseAddress(query));
-    const named = this.ensureIndex().entries.flatMap((entry) => {
-      const rank = rankMatch(entry, query);
-      return rank === null ? [] : [{ entry, rank }];
+    const address = this.parseAddress(query);
+    if (address !== null) return this.#findAddress(address);
+    const entries = [...this.ensureIndex().entries, ...vms.flatMap((vm) => this.#createVmEntries(vm))];
+    return this.#sort(
+      entries.flatMap((entry) => {
+        const { name, aliases = [], addresses = [], zone } = entry;
+        const rank = rankNames(query, [name, ...aliases, ...addresses], zone);
+        return rank === null ? [] : { entry, rank };
+      }),
+    );
+  }
+
+  #findAddress({ prefix, zone }: AddressQuery): SearchResult[] {
+    const { entries, networks } = this.ensureIndex();
+    const host = isHostPrefix(prefix) ? formatAddress(prefix) : undefined;
+    const text = host ?? formatSupernet(prefix, prefix.length);
+    const exact = entries.filter(
+      ({ name, addresses, network }) => network === undefined && (name === text || addresses?.includes(text)),
+    );
+    const covering = networks.findLongestMatches(prefix).map((network) => createNetworkEntry(network, host));
+    return this.#sort([
+      ...exact.map((entry) => ({ entry, rank: EXACT_RANK })),
+      ...covering.map((entry) => ({ entry, rank: EXACT_RANK + 1 })),
+    ]).filter((result) => zone === undefined || result.zone === zone);
+  }
+
+  /** Returns an entry for each network of a VM, or one without a verdict if it has no known network. */
+  #createVmEntries({
+    name,
+    neutronName,
+    zone,
+    switch: vmSwitch,
+    addresses,
+    routerPorts,
+  }: VmPort): SearchEntry[] {
+    const { networks } = this.ensureIndex();
+    const vm = {
+      kind: "VM port",
+      name: neutronName ? `${name} (${neutronName})` : name,
+      aliases: [name, neutronName ?? ""],
+      zone,
+    };
+    const entries = addresses.flatMap((address) => {
+      const prefix = parsePrefix(address);
+      return (prefix === null ? [] : networks.listCovering(prefix))
+        .filter((network) => network.zone === zone && network.kind !== "routed")
+        .filter((network) => network.switch === vmSwitch || routerPorts.includes(network.routerPort ?? ""))
+        .map((network) => ({ ...createNetworkEntry(network, `${address}%${name}`), ...vm, detail: address }));
     });
-    const best = named.sort((a, b) => a.rank - b.rank).map(({ entry }) => entry);
-    const shown = new Set(covering.map(({ name }) => name));
-    return [...covering, ...best.filter(({ name }) => !shown.has(name))].slice(0, MAX_RESULTS);
+    const detail = `${zone}, not in an interconnected network`;
+    return entries.length > 0 ? entries : [{ ...vm, detail, target: { view: "zone", zone } }];
   }
 
-  #findCoveringPrefixes(query: Address | Prefix | null): SearchResult[] {
-    if (query === null) return [];
-    return this.ensureIndex()
-      .networks.filter((network) => prefixContains(network, query))
-      .sort((a, b) => b.length - a.length)
-      .slice(0, MAX_RESULTS / 2)
-      .map((network, i) => {
-        const prefix = formatPrefix(network);
-        const detail = i === 0 ? "longest prefix match" : "less specific match";
-        return { kind: "route", name: prefix, detail, target: { view: "route", prefix } };
-      });
+  #sort(matches: readonly { readonly entry: SearchEntry; readonly rank: number }[]): SearchResult[] {
+    const { networks } = this.ensureIndex();
+    return matches
+      .map(({ entry, rank }) => {
+        const { network } = entry;
+        const health = network && networks.getHealth(network.tenants, networks.selectPaths(network));
+        // Zones, routers and switches have no paths, and precede the networks and VMs that match equally well.
+        return {
+          result: { ...entry, ...(health && { health }) },
+          rank,
+          order: health ? rankHealth(health) : -1,
+        };
+      })
+      .sort((a, b) => a.rank - b.rank || a.order - b.order)
+      .map(({ result }) => result);
   }
-}
-
-/**
- * Ranks a search entry against a query. Returns 0 for an exact match, 1 for a prefix match, 2 for a substring
- * match, or null for no match.
- */
-function rankMatch({ text }: SearchEntry, query: string): number | null {
-  const at = text.indexOf(query);
-  if (at < 0) return null;
-  if (at > 0) return 2;
-  const isExact = text.length === query.length || text[query.length] === " ";
-  return isExact ? 0 : 1;
-}
-
-function* generateEntries(index: TopologyIndex): Generator<SearchEntry> {
-  const { zones, transits, tenants } = index.topology;
-  for (const { name, gateways } of zones) {
-    yield createEntry({ kind: "zone", name, detail: "", target: { view: "zone", zone: name } });
-    for (const { name: chassis, hostname, tunnels } of gateways)
-      yield createEntry(
-        { kind: "gateway", name: chassis, detail: name, target: { view: "zone", zone: name } },
-        [hostname, ...tunnels],
-      );
-    const routerPorts = index.getPorts(name).filter(({ port }) => port.router !== null);
-    for (const attached of selectDistinct(routerPorts, ({ port }) => port.router ?? "")) {
-      const target = getPortLocation(attached);
-      yield createEntry({ kind: "router", name: describePortRouter(attached.port), detail: name, target });
-    }
-  }
-  for (const transit of transits) {
-    const kind = transit.kind === "switch" ? "switch" : "transit router";
-    yield createEntry({ kind, name: transit.name, detail: "", target: getTransitLocation(transit) });
-  }
-  for (const tenant of tenants.filter(({ ports }) => ports !== undefined))
-    yield createEntry({ kind: "tenant", name: tenant.name, detail: "", target: getTransitLocation(tenant) });
-  for (const prefix of index.networks)
-    yield createEntry({
-      kind: "route",
-      name: prefix,
-      detail: formatOriginZones(index, prefix),
-      target: { view: "route", prefix },
-    });
-  for (const attached of index.ports.values()) {
-    const { name, zone, addresses } = attached.port;
-    const detail = `${zone}, on ${attached.transit.name}`;
-    yield createEntry({ kind: "port", name, detail, target: getPortLocation(attached) }, addresses);
-  }
-}
-
-function formatOriginZones(index: TopologyIndex, network: string): string {
-  return [...new Set(index.getRoutesToNetwork(network).map(({ zone }) => zone))].join(", ");
-}
-
-/** @param aliases further texts that find the entry, such as its addresses */
-function createEntry(hit: SearchResult, aliases: readonly string[] = []): SearchEntry {
-  return { ...hit, text: [hit.name, ...aliases].join(" ").toLowerCase() };
 }

@@ -10,7 +10,20 @@ export type ViewLocation =
   | { readonly view: "router"; readonly zone: string; readonly router: string }
   | { readonly view: "route"; readonly prefix: string; readonly tenant?: string }
   | { readonly view: "paths" }
+  | NetworkLocation
   | { readonly view: "findings"; readonly code: string | null };
+
+/** The location of one network of one tenant. */
+export interface NetworkLocation {
+  readonly view: "network";
+  readonly prefix: string;
+  readonly tenant: string;
+  readonly zone: string;
+  /** See `getOwnerName`. */
+  readonly owner: string;
+  /** The target of the view's `trace` command, without its zone. */
+  readonly host?: string;
+}
 
 export const OVERVIEW_LOCATION: ViewLocation = { view: "overview" };
 
@@ -42,6 +55,10 @@ function toPathSegments(target: ViewLocation): string[] {
       return [target.view, target.zone, target.router];
     case "route":
       return [target.view, target.prefix, ...(target.tenant === undefined ? [] : [target.tenant])];
+    case "network": {
+      const { view, prefix, tenant, zone, owner, host } = target;
+      return [view, prefix, tenant, zone, owner, ...(host === undefined ? [] : [host])];
+    }
     case "findings":
       return target.code === null ? [target.view] : [target.view, target.code];
   }
@@ -52,13 +69,17 @@ function toPathSegments(target: ViewLocation): string[] {
  * invalid.
  */
 export function parseLocationHash(hash: string): ViewLocation {
-  const [view, first, second] = hash.replace(/^#\/?/, "").split("/").map(decodeSegment);
+  const [view, first, second, ...rest] = hash.replace(/^#\/?/, "").split("/").map(decodeSegment);
   if (view === "findings") return { view, code: first ?? null };
   if (view === "paths") return { view };
   if (first === undefined) return OVERVIEW_LOCATION;
   if (view === "zone") return { view, zone: first };
   if (view === "switch" || view === "transit-router") return { view, name: first };
   if (view === "route") return { view, prefix: first, ...(second && { tenant: second }) };
+  if (view === "network") {
+    const [zone = "", owner = "", host] = rest;
+    return { view, prefix: first, tenant: second ?? "", zone, owner, ...(host && { host }) };
+  }
   return view === "router" && second !== undefined
     ? { view, zone: first, router: second }
     : OVERVIEW_LOCATION;
@@ -75,5 +96,7 @@ function decodeSegment(segment: string): string {
 /** Returns the location of the view that opens when the user presses Escape. */
 export function getParentLocation(target: ViewLocation): ViewLocation {
   if (target.view === "route" && target.tenant !== undefined) return { view: "switch", name: target.tenant };
-  return target.view === "router" ? { view: "zone", zone: target.zone } : OVERVIEW_LOCATION;
+  return target.view === "router" || target.view === "network"
+    ? { view: "zone", zone: target.zone }
+    : OVERVIEW_LOCATION;
 }

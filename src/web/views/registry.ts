@@ -2,6 +2,7 @@ import type { TopologyIndex } from "../model/topology-index.ts";
 import type { ViewLocation } from "../model/view-location.ts";
 import { buildFindingsView } from "./findings.ts";
 import { buildRouterView } from "./logical-router.ts";
+import { buildNetworkView } from "./network.ts";
 import { buildOverview } from "./overview.ts";
 import { buildPathsView } from "./paths.ts";
 import { buildRouteView } from "./route.ts";
@@ -25,6 +26,8 @@ export function buildView(index: TopologyIndex, target: ViewLocation): WebView {
       return buildRouteView(index, target.prefix, target.tenant);
     case "paths":
       return buildPathsView(index);
+    case "network":
+      return buildNetworkView(index, target);
     case "findings":
       return buildFindingsView(index, target.code);
   }

@@ -1,69 +1,136 @@
-import type { TransitRoute } from "#analysis/topology/model";
+import type { TopologyDestination, TransitRoute } from "#analysis/topology/model";
 import { networkKey } from "#core/net/prefix";
 import { formatNameList } from "#core/util/summarize-names";
+import { renderLink } from "../components/link.ts";
+import { renderPrefixHealth } from "../components/prefix-health.ts";
 import { describeVerdicts, renderPathTable } from "../components/reachability.ts";
 import { renderOutgoingRoutes, renderRouteState } from "../components/route-table.ts";
 import { renderRuleEvaluation } from "../components/rule-evaluation.ts";
+import { renderHtmlTable } from "../components/table.ts";
 import { GraphDiagram } from "../draw/diagram.ts";
 import { createLinkStatusLookup } from "../model/link-status.ts";
-import { countVerdicts, findDestinations } from "../model/paths.ts";
-import { hasPort, hasRoute, selectTenantPaths } from "../model/tenants.ts";
+import { NetworkIndex } from "../model/networks.ts";
+import { countVerdicts } from "../model/paths.ts";
+import type { PrefixUse } from "../model/prefix-tenants.ts";
+import { countTenants, findRoutePaths, findTenantScope, listPrefixUses } from "../model/prefix-tenants.ts";
+import type { TenantScope } from "../model/tenants.ts";
+import { hasPort, hasRoute } from "../model/tenants.ts";
 import type { AttachedPort, TopologyIndex } from "../model/topology-index.ts";
 import { formatRouterName } from "../model/topology-index.ts";
 import { h } from "../util/dom.ts";
+import { formatQuantity } from "../util/format.ts";
 import type { WebView } from "./view.ts";
 import { buildNotFoundView } from "./view.ts";
 
-/** @param tenantName restricts the view to a transit switch or a tenant by tag */
+/**
+ * Builds the view of the routes to a prefix. If several tenants use the prefix and none is selected, it lists them.
+ *
+ * @param tenantName restricts the view to a transit switch or a tenant by tag
+ */
 export function buildRouteView(index: TopologyIndex, prefix: string, tenantName?: string): WebView {
-  const tenant =
-    tenantName === undefined ? null : (index.findTenant("switch", tenantName) ?? { transit: tenantName });
-  const isShown = (route: TransitRoute) => tenant === null || hasRoute(tenant, route);
   const network = networkKey(prefix);
+  const networks = new NetworkIndex(index.topology);
+  const tenant = tenantName === undefined ? null : findTenantScope(index, tenantName);
+  const isShown = (route: TransitRoute) => tenant === null || hasRoute(tenant, route);
   const routes = index.getRoutesToNetwork(network).filter(isShown);
+  const uses = tenant === null ? listPrefixUses(index, networks, network) : [];
+  if (countTenants(uses) > 1 || (uses.length > 0 && routes.length === 0))
+    return buildTenantList(network, uses);
   if (routes.length === 0) return buildNotFoundView(`route to ${prefix}`);
-  const aggregates = routes.flatMap((route) => findAggregates(index, route));
   const aggregate = routes.some(({ state }) => state === "advertised")
     ? undefined
     : routes.find(({ suppressedBy }) => suppressedBy)?.suppressedBy;
-  const current = [...aggregates, ...routes];
-  const nexthops = [...index.ports.values()].filter(({ port }) =>
-    current.some((route) => route.port === port.name),
-  );
-  const paths = tenant === null ? index.topology.destinations : selectTenantPaths(index, tenant);
-  const destinations = findDestinations(paths, network, current);
-  const contributors = routes.some(({ isAggregate }) => isAggregate)
+  const isAggregate = routes.some((route) => route.isAggregate);
+  const contributors = isAggregate
     ? index.topology.routes.filter(({ suppressedBy }) => suppressedBy === network).filter(isShown)
     : [];
-  const sides = {
-    left: nexthops,
-    right: index.getPeerPorts(nexthops).filter(({ port }) => tenant === null || hasPort(tenant, port.name)),
-    getLinkStatus: createLinkStatusLookup(
-      index,
-      destinations.flatMap(({ sources }) => sources),
-    ),
-  };
-  const label = `Forward and return paths to ${network}`;
+  const paths = findRoutePaths(index, network, routes, tenant);
+  const { nexthops, diagram, sections } = buildRouteDetails(
+    index,
+    network,
+    routes,
+    paths,
+    tenant ? [tenant] : [],
+  );
   return {
     kind: "Route",
     title: network,
     facts: [
-      ...(routes.some(({ isAggregate }) => isAggregate) ? ["aggregate"] : []),
+      ...(isAggregate ? ["aggregate"] : []),
       ...(aggregate === undefined ? [] : [`suppressed by aggregate ${aggregate}`]),
       describeNexthops(nexthops),
-      ...describeVerdicts(countVerdicts(destinations)),
+      ...describeVerdicts(countVerdicts(paths)),
+      ...(tenant === null ? [] : renderOtherTenantsLink(index, networks, network)),
     ],
-    diagram: nexthops.length === 0 ? null : new GraphDiagram(index, sides, label),
+    diagram,
     sections: [
-      renderPathTable(`Reachability of ${network}`, destinations),
+      renderPathTable(`Reachability of ${network}`, paths),
       renderOutgoingRoutes(index, contributors, "transit", "Contributors"),
-      h(
-        "section",
-        {},
-        h("h2", {}, "Rule evaluation"),
-        ...[...routes, ...new Set(aggregates)].map((route) => renderRouteExplanation(index, route)),
-      ),
+      ...sections,
     ],
+  };
+}
+
+function buildTenantList(prefix: string, uses: readonly PrefixUse[]): WebView {
+  const table = renderHtmlTable("Tenants", uses, [
+    { title: "Tenant", cell: ({ target, tenants }) => renderLink(target, formatNameList(tenants)) },
+    { title: "State", cell: ({ health }) => health.tenantState },
+    { title: "Router", cell: ({ owners }) => formatNameList(owners) },
+    { title: "Paths", cell: ({ health }) => renderPrefixHealth(health) },
+  ]);
+  const facts = [
+    `used by ${formatQuantity(countTenants(uses), "tenant")}`,
+    "select a tenant to see its paths and routes",
+  ];
+  return { kind: "Route", title: prefix, facts, diagram: null, sections: [table] };
+}
+
+/** Renders a link to the list of the tenants that use a prefix, if there are several. */
+export function renderOtherTenantsLink(
+  index: TopologyIndex,
+  networks: NetworkIndex,
+  prefix: string,
+): HTMLElement[] {
+  const count = countTenants(listPrefixUses(index, networks, prefix));
+  return count > 1
+    ? [renderLink({ view: "route", prefix }, `${formatQuantity(count, "tenant")} use this prefix`)]
+    : [];
+}
+
+/**
+ * Builds the diagram and the rule evaluation of some routes to a network, and of the aggregates that replace them.
+ *
+ * @param tenants the tenants whose ports the diagram shows on their switches. Other switches show all ports.
+ */
+export function buildRouteDetails(
+  index: TopologyIndex,
+  network: string,
+  routes: readonly TransitRoute[],
+  paths: readonly TopologyDestination[],
+  tenants: readonly TenantScope[],
+): Pick<WebView, "diagram" | "sections"> & { readonly nexthops: readonly AttachedPort[] } {
+  const all = [...routes, ...new Set(routes.flatMap((route) => findAggregates(index, route)))];
+  const nexthops = [...index.ports.values()].filter(({ port }) =>
+    all.some((route) => route.port === port.name),
+  );
+  const isShown = ({ port, transit }: AttachedPort) => {
+    const own = tenants.filter((tenant) => tenant.transit === transit.name);
+    return own.length === 0 || own.some((tenant) => hasPort(tenant, port.name));
+  };
+  const sides = {
+    left: nexthops,
+    right: index.getPeerPorts(nexthops).filter(isShown),
+    getLinkStatus: createLinkStatusLookup(
+      index,
+      paths.flatMap(({ sources }) => sources),
+    ),
+  };
+  const explanations = all.map((route) => renderRouteExplanation(index, route));
+  return {
+    nexthops,
+    diagram:
+      nexthops.length === 0 ? null : new GraphDiagram(index, sides, `Forward and return paths to ${network}`),
+    sections: all.length === 0 ? [] : [h("section", {}, h("h2", {}, "Rule evaluation"), ...explanations)],
   };
 }
 

@@ -136,14 +136,13 @@ describe("search", () => {
     expect(await page.getByRole("option").allTextContents()).toEqual(
       expect.arrayContaining([expect.stringContaining("backbone"), expect.stringContaining("backup")]),
     );
-    const second = await page.getByRole("option").nth(1).locator("span").textContent();
+    const second = await page.getByRole("option").nth(1).locator(".name").textContent();
     await page.keyboard.press("ArrowDown");
     await page.keyboard.press("Enter");
     await waitForTitle(page, second ?? "");
     await box.fill("atlantis");
-    await expect(page.getByRole("option").allTextContents()).resolves.toEqual([
-      expect.stringMatching(/^No matching name or prefix/),
-    ]);
+    expect(await page.getByRole("option").count()).toBe(0);
+    expect(await page.getByRole("search").textContent()).toMatch(/^No name matches/);
   });
 });
 

@@ -137,10 +137,7 @@ export function listNetworkEnds(domains: readonly DomainState[]): PathEnd[] {
  * nested prefixes of other tenants hide no addresses.
  */
 function listTenantEnds(domains: readonly TenantState[], tenantGroup: number): PathEnd[] {
-  const own = domains.map((domain) => [
-    ...domain.routers.flatMap((owner) => listOwnNetworks(domain, owner)),
-    ...listLostNetworks(domain),
-  ]);
+  const own = domains.map(listRouterNetworks);
   const isShared = domains.some(({ domain, routers }) => routers.length > 0 && domain.unreadZones.length > 0);
   if (!isShared && !own.flat().some(isSource)) return [];
   const space = new AddressSpace();
@@ -182,6 +179,21 @@ function listTenantEnds(domains: readonly TenantState[], tenantGroup: number): P
       }),
     };
   });
+}
+
+/** Lists the networks of a group of tenants. Each connected network is included, even if it is not an end of paths. */
+export function listKnownNetworks(domain: DomainState): NetworkState[] {
+  const own = listRouterNetworks(domain);
+  const others = listNetworks(domain, own, new AddressSpace());
+  return [...new Set([...own.filter(isConnected).filter(isRoutable), ...others])];
+}
+
+function listRouterNetworks(domain: DomainState): NetworkState[] {
+  return [...domain.routers.flatMap((owner) => listOwnNetworks(domain, owner)), ...listLostNetworks(domain)];
+}
+
+function isRoutable({ prefix }: NetworkState): boolean {
+  return !isLinkLocal(prefix) && !isLoopback(prefix) && !isMulticast(prefix);
 }
 
 /** Checks whether paths start at a network. IC-SB does not show which routes of a peer lead to VMs. */
@@ -294,7 +306,7 @@ function listNetworks(
     .filter(({ owner, key }) => !idle.get(key)?.some((service) => service.owner === owner))
     .filter((network) => isConnected(network) || isOffered(network))
     .concat(ofPeers, listUnreadNetworks(domain))
-    .filter(({ prefix }) => !isLinkLocal(prefix) && !isLoopback(prefix) && !isMulticast(prefix))
+    .filter(isRoutable)
     .map((network) => {
       // A route to another zone's connected network is a diversion, not a network of its own.
       const local = byPrefix
@@ -321,7 +333,8 @@ function isOfRelatedTenant(network: NetworkState, other: NetworkState): boolean 
   );
 }
 
-function listTenantPorts({ domain: { deployment }, zone, owner, peer }: NetworkState): TenantPort[] {
+/** Lists the ports through which a network reaches the switches on which tags define tenants. */
+export function listTenantPorts({ domain: { deployment }, zone, owner, peer }: NetworkState): TenantPort[] {
   if (owner === null) return peer?.tenant ? [peer.tenant] : [];
   return listMemberTenantPorts(deployment, { kind: "router", zone, uuid: owner.router._uuid });
 }

@@ -1,19 +1,24 @@
-/** Serves the results that `status --from URL` and `doctor --from URL` print. See json-schema/monitor.json. */
+/**
+ * Serves the results that `status --from URL` and `doctor --from URL` print, and the web UI's search for VM ports.
+ * See json-schema/monitor.json.
+ */
 import type { Socket } from "node:net";
 import { setTimeout as delay } from "node:timers/promises";
 import type { MonitorReport } from "#analysis/monitoring/index";
 import { buildMonitorDiagnosis, FindingOnsets, LOSS_RETENTION_MS } from "#analysis/monitoring/index";
+import { findVmPorts } from "#analysis/topology/index";
 import type { HealthMonitor } from "#commands/icctl/health/health-monitor";
 import type { MonitorTimes } from "#commands/icctl/health/results";
 import { buildDoctorResults, buildStatusResults } from "#commands/icctl/health/results";
 import { formatError } from "#commands/shared/hints";
+import { CommandError } from "#commands/shared/index";
 import { formatJsonOutput, toJsonDocument } from "#commands/shared/json-output";
 import { ProblemError } from "#core/util/problem";
 import type { HttpRequest } from "#daemon/http-request";
 import type { HttpResponse } from "#daemon/http-server";
 import { sendResponse, textResponse } from "#daemon/http-server";
 
-export const RESULT_PATHS = { status: "/api/v1/status", doctor: "/api/v1/doctor" };
+export const RESULT_PATHS = { status: "/api/v1/status", doctor: "/api/v1/doctor", vms: "/api/v1/vms" };
 
 /** Limits the pause after a response, because the process may have been suspended while it built the response. */
 const MAX_PAUSE_MS = 5000;
@@ -62,6 +67,11 @@ export class ResultsApi {
 
   #buildResults({ path, query }: HttpRequest): object {
     const parameters = new URLSearchParams(query);
+    if (path === RESULT_PATHS.vms) {
+      const name = parameters.get("name");
+      if (!name) throw new CommandError("missing query parameter: name");
+      return findVmPorts(this.#monitor.report.deployment, name);
+    }
     const selector = parameters.has("switch") ? { switches: parameters.getAll("switch") } : null;
     const diagnosis = buildMonitorDiagnosis(this.#onsets.addTimes(this.#monitor.report), selector);
     const zones = parameters.getAll("zone");

@@ -44,7 +44,14 @@ async function startRecorder(port = 0) {
 test("the web UI and the API require a private token, which survives a restart and is not logged", async () => {
   const { start, file, directory } = await createUser();
   const monitor = await start();
-  for (const path of ["/", "/api/v1/topology", "/api/v1/events", "/api/v1/status", "/api/v1/doctor"])
+  for (const path of [
+    "/",
+    "/api/v1/topology",
+    "/api/v1/events",
+    "/api/v1/status",
+    "/api/v1/doctor",
+    "/api/v1/vms?name=vm",
+  ])
     expect(await getStatus(monitor.address, path), path).toBe(401);
   for (const path of ["/metrics", "/healthz", "/readyz"])
     expect(await getStatus(monitor.address, path), path).toBe(200);

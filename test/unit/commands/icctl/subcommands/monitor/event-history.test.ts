@@ -3,7 +3,16 @@ import type { Topology } from "#analysis/topology/index";
 import { EventHistory } from "#commands/icctl/subcommands/monitor/event-history";
 
 function createTopology(text: string): Topology {
-  const lists = { zones: [], transits: [], routes: [], ruleChains: [], destinations: [], findings: [] };
+  const lists = {
+    zones: [],
+    transits: [],
+    routes: [],
+    ruleChains: [],
+    networks: [],
+    traceCommand: [],
+    destinations: [],
+    findings: [],
+  };
   return {
     ...lists,
     unavailable: [],
