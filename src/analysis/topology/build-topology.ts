@@ -107,7 +107,7 @@ export function assembleTopology(
     ruleChains,
     routes: routes.toSorted(byPrefix),
     networks,
-    destinations: buildDestinations(paths),
+    destinations: buildDestinations(deployment, paths),
     traceCommand: suggestArgv("trace", "SOURCE", "TARGET"),
     findings,
     unavailable: status.unavailable,

@@ -1,19 +1,30 @@
 import { groupByKeys } from "#core/util/group-by";
 import { compareNatural } from "#core/util/natural-order";
+import type { DeploymentState } from "#deployment/state/deployment-state";
 import { describeCause } from "../paths/descriptions.ts";
 import type { PathGroup, PathNetwork } from "../paths/paths.ts";
 import { splitByRouter } from "../paths/paths.ts";
 import { sortPathSets } from "../paths/summary.ts";
-import type { TopologyDestination, TopologySource } from "./model.ts";
+import type { RouterIdentity, TopologyDestination, TopologySource } from "./model.ts";
+import { findPathRouterId, hasAmbiguousRouter } from "./router-ids.ts";
+
+type IdentifiedNetwork = PathNetwork & RouterIdentity;
 
 /** The paths to one router, with the description of their most severe cause. */
 interface DescribedPaths extends PathGroup {
+  readonly sources: readonly IdentifiedNetwork[];
+  readonly destinations: readonly IdentifiedNetwork[];
   readonly cause: string | null;
 }
 
 /** Arranges the paths by destination, so that a large class of networks is listed only once. */
-export function buildDestinations(paths: readonly PathGroup[]): TopologyDestination[] {
-  const groups = sortPathSets(paths).flatMap(splitWithCause);
+export function buildDestinations(
+  deployment: DeploymentState,
+  paths: readonly PathGroup[],
+): TopologyDestination[] {
+  const groups = sortPathSets(paths)
+    .flatMap(splitWithCause)
+    .flatMap((group) => splitByRouterId(deployment, group));
   const byNetworks = groupByKeys(groups, ({ destinations }) => [getListKey(destinations)]);
   return [...byNetworks.values()].flatMap((own) => {
     const networks = own[0]?.destinations ?? [];
@@ -39,9 +50,25 @@ function splitWithCause(group: PathGroup): DescribedPaths[] {
   }));
 }
 
-function getListKey(networks: readonly PathNetwork[]): string {
-  const { zone, router, switch: vmSwitch } = networks[0] ?? {};
-  return JSON.stringify([zone, router, vmSwitch, networks.map(({ prefix }) => prefix)]);
+/** Divides the paths further if several routers at one end have the same name. */
+function splitByRouterId(deployment: DeploymentState, group: DescribedPaths): DescribedPaths[] {
+  const split = (networks: readonly PathNetwork[]) => {
+    if (!networks.slice(0, 1).some((first) => hasAmbiguousRouter(deployment, first))) return [networks];
+    const identified = networks.map((network): IdentifiedNetwork => {
+      const routerId = findPathRouterId(deployment, network, group.transits);
+      return { ...network, ...(routerId && { routerId }) };
+    });
+    return [...groupByKeys(identified, ({ routerId }) => [routerId ?? ""]).values()];
+  };
+  const parts = split(group.destinations);
+  return split(group.sources).flatMap((sources) =>
+    parts.map((destinations) => ({ ...group, sources, destinations })),
+  );
+}
+
+function getListKey(networks: readonly IdentifiedNetwork[]): string {
+  const { zone, router, routerId, switch: vmSwitch } = networks[0] ?? {};
+  return JSON.stringify([zone, router, routerId, vmSwitch, networks.map(({ prefix }) => prefix)]);
 }
 
 function buildSource({ sources, transits, verdict, cause, crossings }: DescribedPaths): TopologySource[] {

@@ -64,8 +64,15 @@ export interface TopologyZone extends TopologyElement {
 export type ObjectOwner =
   { readonly kind: "manifest" | "platform"; readonly name: string } | { readonly kind: "none" | "unknown" };
 
+/** The members that identify a router within its zone. */
+export interface RouterIdentity {
+  readonly router: string | null;
+  /** The router's UUID. Set only if another router of the zone has the same name. */
+  readonly routerId?: string;
+}
+
 /** A zone's port on a transit switch or transit router. */
-export interface TopologyPort extends TopologyElement {
+export interface TopologyPort extends TopologyElement, RouterIdentity {
   /** The port's unique name in IC-SB. */
   readonly name: string;
   readonly zone: string;
@@ -157,13 +164,13 @@ export interface RuleChain {
 }
 
 /** Networks of one router that the routers treat alike, with the paths that end there. */
-export interface TopologyDestination extends Omit<PathNetwork, "prefix"> {
+export interface TopologyDestination extends Omit<PathNetwork, "prefix">, RouterIdentity {
   readonly prefixes: readonly string[];
   readonly sources: readonly TopologySource[];
 }
 
 /** Networks of one router whose paths to a destination have the same verdict. `prefix` is the first of them. */
-export interface TopologySource extends PathNetwork {
+export interface TopologySource extends PathNetwork, RouterIdentity {
   readonly networkCount: number;
   /** The transit switches and routers to which the paths are attributed. */
   readonly transits: readonly string[];
@@ -283,9 +290,20 @@ export interface Confirmation {
   readonly isOutdated: boolean;
 }
 
+/** Returns the name of a router, or its UUID if the name is ambiguous. */
+export function getRouterReference({ router, routerId }: RouterIdentity): string | null {
+  return routerId ?? router;
+}
+
+/** Returns the name of a router. An ambiguous name is followed by the start of the UUID, as in `edge (3f2a9c1b)`. */
+export function describeRouter({ router, routerId }: RouterIdentity): string | null {
+  return routerId === undefined ? router : `${router} (${routerId.slice(0, 8)})`;
+}
+
 /** Names the router of a port, with its Neutron name. If the router is unknown, names the port. */
-export function describePortRouter({ name, router, neutronName }: TopologyPort): string {
-  return neutronName ? `${router} (${neutronName})` : (router ?? name);
+export function describePortRouter(port: TopologyPort): string {
+  const router = describeRouter(port) ?? port.name;
+  return port.neutronName ? `${router} (${port.neutronName})` : router;
 }
 
 /** Returns a lookup for the state of a transit datapath. A new one is unknown until the monitor has evaluated it. */

@@ -14,6 +14,7 @@ import {
   listRoutePropagations,
 } from "../explain/index.ts";
 import type { LearnOutcome, RuleChain, TopologyPort, TransitDatapath, TransitRoute } from "./model.ts";
+import { getRouterReference } from "./model.ts";
 
 export interface TopologyRoutes {
   readonly routes: readonly TransitRoute[];
@@ -33,6 +34,8 @@ export function buildTransitRoutes(
     for (const { advertisement, transitSwitch, route, learnResults } of listRoutePropagations(deployment)) {
       if (!isShown(transitSwitch)) continue;
       const { prefix, origin, zone, router, checks, isAggregate, suppressedBy } = advertisement;
+      const { source } = advertisement;
+      const routerId = source.table === "Logical_Router" ? source.uuid : ROUTE_ROUTER_KEY.get(route);
       found.push({
         prefix,
         origin,
@@ -41,7 +44,8 @@ export function buildTransitRoutes(
         transitSwitch,
         port:
           (route && findAdvertisingPort(deployment.ic, route)?.logical_port) ??
-          ports.findRouterPort(transitSwitch, zone, router),
+          ports.findRouterPort(transitSwitch, zone, router) ??
+          (routerId === undefined ? null : ports.findRouterPort(transitSwitch, zone, routerId)),
         state: getRouteState(advertisement),
         ...(isAggregate === undefined ? {} : { isAggregate }),
         ...(suppressedBy === undefined ? {} : { suppressedBy }),
@@ -99,13 +103,18 @@ class PortFinder {
       if (kind === "switch") for (const port of ports) this.#add(name, port);
   }
 
-  #add(transitSwitch: string, { name, zone, router, routerPort }: TopologyPort): void {
-    const ofRouter = joinKey(transitSwitch, zone, router ?? "");
+  #add(transitSwitch: string, port: TopologyPort): void {
+    const { name, zone, routerPort } = port;
+    const ofRouter = joinKey(transitSwitch, zone, getRouterReference(port) ?? "");
     if (!this.#byRouter.has(ofRouter)) this.#byRouter.set(ofRouter, name);
     this.#byRouterPort.set(joinKey(transitSwitch, zone, routerPort ?? ""), name);
   }
 
-  /** Finds any port of a router, for a route that is not advertised or whose next hop belongs to no port. */
+  /**
+   * Finds any port of a router, for a route that is not advertised or whose next hop belongs to no port.
+   *
+   * @param router a result of `getRouterReference`
+   */
   findRouterPort(transitSwitch: string, zone: string, router: string | null): string | null {
     return this.#byRouter.get(joinKey(transitSwitch, zone, router ?? "")) ?? null;
   }

@@ -12,6 +12,7 @@ import type { DeploymentState } from "#deployment/state/deployment-state";
 import { findView } from "#deployment/state/deployment-state";
 import type { FindingIndex } from "./finding-index.ts";
 import type { PortGateway, TopologyPort, TransitDatapath } from "./model.ts";
+import { getRouterId } from "./router-ids.ts";
 
 /**
  * Builds the transit switches, the transit routers and their ports. Objects that exist only in IC-SB are
@@ -83,6 +84,7 @@ function buildPort(
   // The routers behind declared ports exchange no routes, so the diagrams omit them.
   const behind = port.kind === "router" ? port : undefined;
   const neutronName = behind?.router && getNeutronRouterName(behind.router);
+  const routerId = view && behind?.router && getRouterId(view, behind.router);
   const failed = [...(zone ? listFailedComponents(zone) : []), ...listDownGateways(deployment)];
   const describe = (chassis: string, isPublished: boolean): PortGateway => ({
     name: chassis,
@@ -96,6 +98,7 @@ function buildPort(
     name,
     zone: zone?.name ?? "",
     router: behind?.router?.name ?? behind?.routerId ?? null,
+    ...(routerId && { routerId }),
     ...(neutronName && { neutronName }),
     routerPort: behind?.routerPort?.name ?? null,
     mac,

@@ -1,10 +1,12 @@
 /** Shows the verdicts of the paths between zones. */
 
 import type { PathVerdict, Topology, TopologyDestination } from "#analysis/topology/model";
+import { describeRouter } from "#analysis/topology/model";
 import { formatVerdict, VERDICT_ORDER } from "#analysis/topology/path-verdicts";
 import { groupByKeys } from "#core/util/group-by";
 import type { VerdictCounts } from "../model/paths.ts";
 import { countVerdicts } from "../model/paths.ts";
+import { getRouterLocation } from "../model/topology-index.ts";
 import type { IconName } from "../util/dom.ts";
 import { h, icon } from "../util/dom.ts";
 import { formatQuantity } from "../util/format.ts";
@@ -72,8 +74,12 @@ export function renderPathTable(
   return renderHtmlTable(title, rows, [
     {
       title: "Router",
-      cell: ({ source: { zone, router } }) =>
-        router === null ? zone : renderLink({ view: "router", zone, router }, `${zone} / ${router}`),
+      cell: ({ source }) => {
+        const target = getRouterLocation(source);
+        return target === null
+          ? source.zone
+          : renderLink(target, `${source.zone} / ${describeRouter(source)}`);
+      },
     },
     { title: "From", cell: ({ source }) => formatNetworks(source.prefix, source.networkCount) },
     {

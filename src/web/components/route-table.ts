@@ -1,5 +1,6 @@
 /** Tables of outgoing and incoming routes. */
 import type { RouteState, TransitRoute } from "#analysis/topology/model";
+import { describeRouter } from "#analysis/topology/model";
 import { networkKey } from "#core/net/prefix";
 import type { IncomingRoute, TopologyIndex } from "../model/topology-index.ts";
 import type { Child, IconName } from "../util/dom.ts";
@@ -50,9 +51,11 @@ export function renderOutgoingRoutes(
   title = "Outgoing routes",
 ): HTMLElement | null {
   if (routes.length === 0) return null;
+  const nameRouter = ({ router, port }: TransitRoute) =>
+    describeRouter({ router, routerId: index.ports.get(port ?? "")?.port.routerId });
   const scopeColumns: Readonly<Record<typeof common, readonly HtmlTableColumn<TransitRoute>[]>> = {
-    transit: [{ title: "From", cell: ({ zone, router }) => `${zone} / ${router ?? "?"}` }],
-    zone: [{ title: "Router", cell: ({ router }) => router ?? "" }, TRANSIT_SWITCH_COLUMN],
+    transit: [{ title: "From", cell: (route) => `${route.zone} / ${nameRouter(route) ?? "?"}` }],
+    zone: [{ title: "Router", cell: nameRouter }, TRANSIT_SWITCH_COLUMN],
     router: [TRANSIT_SWITCH_COLUMN],
   };
   return renderHtmlTable(title, routes, [
@@ -79,7 +82,7 @@ export function renderIncomingRoutes(
   if (routes.length === 0) return null;
   const into: HtmlTableColumn<IncomingRoute> = {
     title: "Router",
-    cell: ({ port }) => index.ports.get(port)?.port.router ?? port,
+    cell: ({ port }) => describeRouter(index.ports.get(port)?.port ?? { router: null }) ?? port,
   };
   return renderHtmlTable("Incoming routes", routes, [
     { title: "Prefix", cell: ({ route }) => renderPrefixLink(index, route) },

@@ -3,6 +3,7 @@
 import type { TopologySource } from "#analysis/topology/model";
 import { isPortBound } from "#analysis/topology/port-gateways";
 import type { AttachedPort, TopologyIndex } from "./topology-index.ts";
+import { isSameRouter } from "./topology-index.ts";
 
 /**
  * The states of a link between a router and a transit switch. `unbound` means that the port has no gateway.
@@ -29,7 +30,7 @@ export function createLinkStatusLookup(
   const receiving = new Set(sources.flatMap(({ receivingPorts }) => receivingPorts));
   const getIdleState = ({ port }: AttachedPort): LinkStatus["state"] => {
     if (!isPortBound(port)) return "unbound";
-    const own = sources.filter(({ zone, router }) => zone === port.zone && router === port.router);
+    const own = sources.filter((source) => isSameRouter(source, port));
     const verdicts = new Set(own.map(({ verdict }) => verdict));
     if (verdicts.has("broken") || verdicts.has("partly-broken")) return "broken";
     if (verdicts.has("unknown") || index.zones.get(port.zone)?.loaded !== true) return "unknown";

@@ -1,7 +1,7 @@
 /** Lists the elements of a topology that the search finds by name. */
 
 import type { TenantNetwork } from "#analysis/topology/model";
-import { describePortRouter } from "#analysis/topology/model";
+import { describePortRouter, getRouterReference } from "#analysis/topology/model";
 import { selectDistinct } from "#core/util/group-by";
 import type { NetworkIndex } from "./networks.ts";
 import { getNetworkLocation, NETWORK_KIND_LABELS } from "./networks.ts";
@@ -61,14 +61,14 @@ function* generateZones(index: TopologyIndex): Generator<SearchEntry> {
       yield { kind: "gateway", name, detail: zone, zone, target, aliases: [hostname], addresses };
     }
     const attached = index.getPorts(zone).filter(({ port }) => port.router !== null);
-    for (const first of selectDistinct(attached, ({ port }) => port.router ?? ""))
+    for (const first of selectDistinct(attached, ({ port }) => getRouterReference(port) ?? ""))
       yield {
         kind: "router",
         name: describePortRouter(first.port),
         detail: zone,
         zone,
         target: getPortLocation(first),
-        aliases: [first.port.router ?? "", first.port.neutronName ?? ""],
+        aliases: [first.port.router ?? "", first.port.routerId ?? "", first.port.neutronName ?? ""],
       };
   }
 }

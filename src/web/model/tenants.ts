@@ -1,7 +1,8 @@
 /** Selects the ports, routes and paths of a tenant. Tenants can have equal prefixes. */
 
 import type { TopologyDestination, TopologyTenant, TransitRoute } from "#analysis/topology/model";
-import type { TopologyIndex } from "./topology-index.ts";
+import type { TopologyIndex, ZoneRouter } from "./topology-index.ts";
+import { isSameRouter } from "./topology-index.ts";
 
 /** The members of a tenant that select its part of a topology. */
 export type TenantScope = Pick<TopologyTenant, "transit" | "ports">;
@@ -18,8 +19,7 @@ export function hasRoute(tenant: TenantScope, { transitSwitch, port }: TransitRo
 /** Selects the paths of a transit datapath. For a tenant by tag, they must start or end at one of its routers. */
 export function selectTenantPaths(index: TopologyIndex, tenant: TenantScope): TopologyDestination[] {
   const ports = tenant.ports?.flatMap((name) => index.ports.get(name)?.port ?? []);
-  const isOwn = ({ zone, router }: Pick<TopologyDestination, "zone" | "router">) =>
-    ports === undefined || ports.some((port) => port.zone === zone && port.router === router);
+  const isOwn = (end: ZoneRouter) => ports === undefined || ports.some((port) => isSameRouter(port, end));
   return index.topology.destinations.flatMap((destination) => {
     const sources = destination.sources.filter(
       (source) => source.transits.includes(tenant.transit) && (isOwn(source) || isOwn(destination)),

@@ -4,6 +4,7 @@ import type { DrawingLabel } from "#analysis/topology/labels";
 import { labelWithState } from "#analysis/topology/labels";
 import type {
   DoctorFinding,
+  RouterIdentity,
   Topology,
   TopologyDestination,
   TopologyElement,
@@ -13,15 +14,20 @@ import type {
   TransitDatapath,
   TransitRoute,
 } from "#analysis/topology/model";
-import { describePortRouter, indexTransitStates } from "#analysis/topology/model";
+import { describePortRouter, getRouterReference, indexTransitStates } from "#analysis/topology/model";
 import { networkKey } from "#core/net/prefix";
-import { groupByKeys } from "#core/util/group-by";
+import { groupByKeys, selectDistinct } from "#core/util/group-by";
 import type { ViewLocation } from "./view-location.ts";
 
 /** A port, together with its transit switch or transit router. */
 export interface AttachedPort {
   readonly port: TopologyPort;
   readonly transit: TransitDatapath;
+}
+
+/** The router of a port, or of one end of a path. */
+export interface ZoneRouter extends RouterIdentity {
+  readonly zone: string;
 }
 
 /** A route, together with the result of evaluating the route at one receiving port. */
@@ -90,15 +96,27 @@ export class TopologyIndex {
     return this.#tagTenantsByPort.get(port ?? "")?.[0]?.name ?? transitSwitch;
   }
 
+  /** @param router a result of `getRouterReference` */
   getPorts(zone: string, router?: string): readonly AttachedPort[] {
     const all = this.#byZone.get(zone) ?? [];
-    return router === undefined ? all : all.filter(({ port }) => port.router === router);
+    return router === undefined ? all : all.filter(({ port }) => getRouterReference(port) === router);
+  }
+
+  /** Lists the routers of a zone that share a name. The result is empty if the name is unique. */
+  listRoutersSharingName(zone: string, name: string): ZoneRouter[] {
+    const all: ZoneRouter[] = [
+      ...this.getPorts(zone).map(({ port }) => port),
+      ...this.topology.destinations.flatMap((destination) => [destination, ...destination.sources]),
+    ];
+    return selectDistinct(
+      all.filter((other) => other.zone === zone && other.router === name && other.routerId !== undefined),
+      ({ routerId }) => routerId ?? "",
+    );
   }
 
   /** Returns the paths that start or end at a router. */
   getRouterPaths(zone: string, router: string): TopologyDestination[] {
-    const isOwn = (end: Pick<TopologyDestination, "zone" | "router">) =>
-      end.zone === zone && end.router === router;
+    const isOwn = (end: ZoneRouter) => end.zone === zone && getRouterReference(end) === router;
     return this.topology.destinations.flatMap((destination) => {
       const sources = isOwn(destination) ? destination.sources : destination.sources.filter(isOwn);
       return sources.length === 0 ? [] : { ...destination, sources };
@@ -175,8 +193,19 @@ export function isAdvertised(route: TransitRoute): boolean {
  * to the port's transit switch or transit router instead.
  */
 export function getPortLocation({ port, transit }: AttachedPort): ViewLocation {
-  const { zone, router } = port;
-  return router === null ? getTransitLocation(transit) : { view: "router", zone, router };
+  return getRouterLocation(port) ?? getTransitLocation(transit);
+}
+
+/** Returns the location of a router's view; null if the router is unknown. */
+export function getRouterLocation(identity: ZoneRouter): ViewLocation | null {
+  const router = getRouterReference(identity);
+  return router === null ? null : { view: "router", zone: identity.zone, router };
+}
+
+/** Checks whether two ports or path ends belong to the same router. An end that was not identified matches by name. */
+export function isSameRouter(left: ZoneRouter, right: ZoneRouter): boolean {
+  const [leftId, rightId] = [left.routerId ?? right.routerId, right.routerId ?? left.routerId];
+  return left.zone === right.zone && left.router === right.router && leftId === rightId;
 }
 
 export function getTransitLocation({ kind, name }: TransitDatapath | TopologyTenant): ViewLocation {

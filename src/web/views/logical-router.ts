@@ -1,11 +1,13 @@
 import type { TopologyDestination } from "#analysis/topology/model";
+import { describeRouter, getRouterReference } from "#analysis/topology/model";
 import { renderFindings } from "../components/findings.ts";
 import { renderLink } from "../components/link.ts";
 import { renderPortTable } from "../components/port-table.ts";
 import { describeVerdicts, renderPathTable } from "../components/reachability.ts";
 import { renderIncomingRoutes, renderOutgoingRoutes } from "../components/route-table.ts";
+import { renderHtmlTable } from "../components/table.ts";
 import { countVerdicts } from "../model/paths.ts";
-import type { TopologyIndex } from "../model/topology-index.ts";
+import type { TopologyIndex, ZoneRouter } from "../model/topology-index.ts";
 import { formatRouterName, getTransitLocation } from "../model/topology-index.ts";
 import { h } from "../util/dom.ts";
 import { formatQuantity } from "../util/format.ts";
@@ -21,8 +23,13 @@ export function buildRouterView(index: TopologyIndex, zone: string, router: stri
   const ports = index.getPorts(zone, router);
   const paths = index.getRouterPaths(zone, router);
   const [first] = ports;
-  if (first === undefined && paths.length === 0) return buildNotFoundView(`router ${router} of ${zone}`);
-  const name = first === undefined ? router : formatRouterName(first);
+  const sharing = index.listRoutersSharingName(zone, router);
+  if (sharing.length > 0) return buildRouterChoice(index, router, sharing, paths);
+  const end = paths
+    .flatMap((destination) => [destination, ...destination.sources])
+    .find((other) => other.zone === zone && getRouterReference(other) === router);
+  const name = first === undefined ? end && describeRouter(end) : formatRouterName(first);
+  if (name === undefined || name === null) return buildNotFoundView(`router ${router} of ${zone}`);
   return {
     kind: "Router",
     title: name,
@@ -38,6 +45,39 @@ export function buildRouterView(index: TopologyIndex, zone: string, router: stri
       renderOutgoingRoutes(index, index.getOutgoingRoutes(ports), "router"),
       renderIncomingRoutes(index, index.getIncomingRoutes(ports), "router"),
     ],
+  };
+}
+
+/**
+ * Lists the routers that have a name. The name in a link can be ambiguous if the link is older than the second router.
+ *
+ * @param paths the paths whose router could not be identified
+ */
+function buildRouterChoice(
+  index: TopologyIndex,
+  name: string,
+  routers: readonly ZoneRouter[],
+  paths: readonly TopologyDestination[],
+): WebView {
+  const rows = routers.map((identity) => ({ ...identity, id: identity.routerId ?? name }));
+  const table = renderHtmlTable("Routers", rows, [
+    { title: "UUID", cell: ({ zone, id }) => renderLink({ view: "router", zone, router: id }, id) },
+    {
+      title: "Attached to",
+      cell: ({ zone, id }) =>
+        index
+          .getPorts(zone, id)
+          .map(({ transit }) => transit.name)
+          .join(", "),
+    },
+  ]);
+  const facts = ["several routers of the zone have this name"];
+  return {
+    kind: "Router",
+    title: name,
+    facts,
+    diagram: null,
+    sections: [table, renderPathTable("Paths", paths)],
   };
 }
 

@@ -139,6 +139,8 @@ describe("tenants with a transit router, an inner router, awkward names and a fa
         // A standby that is not an IC gateway gives each port a warning.
         ...[1, 2, 3].map((t) => `lrp-set-gateway-chassis lrp-vpc-t${t}-ts-t${t} az${n}-hv 0`),
         "lr-add long",
+        // vpc-t3 gets the name of another tenant's router, which has the same network.
+        ...(n === 1 ? ["set Logical_Router vpc-t3 name=vpc-t2"] : []),
         `lrp-add long long-up 0a:00:00:00:9${n}:01 169.254.9.${n}/24`,
         `lrp-set-gateway-chassis long-up ${n === 1 ? LONG_GATEWAY : "az2-gw1"}`,
         `lsp-add ${LONG_SWITCH} long-az${n}`,
@@ -195,6 +197,33 @@ describe("tenants with a transit router, an inner router, awkward names and a fa
     const page = await openPage(html, `#/router/az1/${router}`);
     expect(await page.locator(".facts a").allTextContents()).toEqual([transit]);
     expect(await page.getByRole("table", { name: "Paths" }).textContent()).toContain(network);
+  });
+
+  test("two routers with the same name have their own views, to which the name leads", async () => {
+    const page = await openPage(html, "#/router/az1/vpc-t2");
+    const links = page.getByRole("table", { name: "Routers" }).getByRole("link");
+    const hashes = await links.evaluateAll((all) => all.map((link) => link.getAttribute("href") ?? ""));
+    const views = await Promise.all(
+      hashes.map(async (hash) => {
+        const view = await openPage(html, hash);
+        const list = (column: string) => view.locator(`[data-title="${column}"]`).allTextContents();
+        const transits = await view.locator('main a[href^="#/switch/"]').allTextContents();
+        const ownLinks = await view
+          .getByRole("table", { name: "Paths" })
+          .locator(`a[href="${hash}"]`)
+          .count();
+        return [...new Set(transits), ...(await list("Verdict")), ownLinks].join(" ");
+      }),
+    );
+    expect(views.sort()).toEqual(["ts-t2 broken broken 1", "ts-t3 reachable reachable 1"]);
+    await page.getByRole("combobox").fill("az1/vpc-t2");
+    await expect
+      .poll(() => page.getByRole("option", { name: /vpc-t2 \(\w{8}\)/ }).count(), {
+        timeout: WAIT_TIMEOUT_MS,
+      })
+      .toBe(2);
+    const mermaid = await runTopology(env, "--format=mermaid");
+    expect(mermaid.match(/\["vpc-t2/g)).toHaveLength(3);
   });
 
   test("copied commands and names keep consecutive spaces", async () => {
@@ -281,4 +310,14 @@ describe("tenants with a transit router, an inner router, awkward names and a fa
       expect(text).toMatch(/customer-[\w-]+…[\w-]+-01 \(\w+\)/);
     },
   );
+
+  // This test comes last, because it leaves the server stopped.
+  test("every link opens a view while a zone's NB is down", async () => {
+    await (await getTenants()).processes.get("az2/nb")?.stop();
+    const { stdout, status } = await runProgram([...OVN_IC_COMMAND, "topology", "--format=html"], env);
+    expect(status).toBe(1);
+    expect(await followAllLinks(stdout)).toContainEqual(
+      expect.stringMatching(/^#\/router\/az2\/[\da-f-]{36}$/),
+    );
+  });
 });

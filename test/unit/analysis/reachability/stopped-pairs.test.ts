@@ -58,9 +58,10 @@ test("a peer's path over a static route is traced, although its other paths to t
 });
 
 test("the topology lists each router of a group, and marks a cause that names another router", async () => {
-  const { groups } = analyzeReachability(await buildHub("tags", () => ({})));
+  const deployment = await buildHub("tags", () => ({}));
+  const { groups } = analyzeReachability(deployment);
   const findCause = (router: string) =>
-    buildDestinations(groups)
+    buildDestinations(deployment, groups)
       .find((destination) => destination.router === router)
       ?.sources.find((source) => source.router === "r1-2")?.cause;
   expect(findCause("r2-3")).toMatch(/^in az1, router r1-2 has no route to 10\.3\.2\.2;/);

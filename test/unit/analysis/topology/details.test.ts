@@ -129,7 +129,8 @@ const brokenPaths = listPaths(disablePort(createDeploymentWithVms()).dumps);
 test("the cause of the paths to a second router refers to the router that was traced", () => {
   const group = requireValue(brokenPaths.find(({ destinations }) => destinations[0]?.zone === "az2"));
   const destinations = group.destinations.flatMap((network) => [network, { ...network, router: "lr3" }]);
-  const [traced, other] = buildDestinations([{ ...group, destinations }]).map(
+  const deployment = new DeploymentState(createDeploymentWithVms().dumps);
+  const [traced, other] = buildDestinations(deployment, [{ ...group, destinations }]).map(
     ({ sources }) => sources[0]?.cause,
   );
   expect(other).toBe(`same cause as for the paths to az2/lr2: ${traced}`);
