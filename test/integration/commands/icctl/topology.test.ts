@@ -78,8 +78,8 @@ describe("six zones on five transit switches", () => {
     // The routers connect all five switches to one routing domain, and fra1 is attached to three of them.
     expect(stdout.match(/^\w+ {2}\w+$/gm)).toEqual([
       "backbone  FAILED",
-      "storage  unknown",
       "payments  unknown",
+      "storage  unknown",
     ]);
     expect(await runTopologyFromSnapshot("--zone", "rom1")).toMatchObject({
       status: 1,
