@@ -207,8 +207,8 @@ const VERDICT_ORDER: readonly RouteVerdict[] = [
 ];
 
 /**
- * Like `explainRoute`, but resolves an address in each tenant separately, unless the query names a router. Returns one
- * explanation for each prefix that is the longest match in a tenant, problems first.
+ * Like `explainRoute`, but resolves an address in each tenant separately, or in the tenant of the router that the query
+ * names. Returns one explanation for each prefix that is the longest match in a tenant, problems first.
  */
 export function explainRouteInTenants(
   rawDeployment: DeploymentState,
@@ -217,20 +217,28 @@ export function explainRouteInTenants(
 ): [RouteExplanation, ...RouteExplanation[]] {
   const longest = explainRoute(rawDeployment, query, allPrefixes);
   const deployment = omitIgnoredOptions(rawDeployment);
-  if (parseAddress(query.text) === null || listQueryDomains(deployment, query).length > 0) return [longest];
-  const matches = withMemoization(deployment, () => groupTenantsByMatch(deployment, query.text));
+  if (parseAddress(query.text) === null) return [longest];
+  const router = [query.from, query.to].find((selector) => selector?.router != null) ?? null;
+  const matches = withMemoization(deployment, () => groupTenantsByMatch(deployment, query.text, router));
   if ([...matches.keys()].every((prefix) => prefix === longest.prefix)) return [longest];
   const all = [
     // The longest prefix can belong to a router that is not interconnected.
-    ...(matches.has(longest.prefix ?? "") ? [] : [longest]),
+    ...(router !== null || matches.has(longest.prefix ?? "") ? [] : [longest]),
     ...Array.from(matches, ([prefix, domains]) =>
-      explainInDomains(deployment, query, [...domains], undefined, prefix),
+      explainInDomains(
+        deployment,
+        query,
+        [...domains, ...listQueryDomains(deployment, query)],
+        undefined,
+        prefix,
+      ),
     ),
   ];
   // A zone in `from` or `to` excludes the tenants that are not in that zone.
   const [first = longest, ...others] = all
     .filter(
-      ({ paths, aggregate, unattached }) => (paths.length > 0 || aggregate !== null) && unattached === null,
+      ({ paths, aggregate, unattached }) =>
+        router !== null || ((paths.length > 0 || aggregate !== null) && unattached === null),
     )
     .sort(
       (a, b) =>

@@ -2,11 +2,12 @@
 
 import { isDefaultRoute, parsePrefix } from "#core/net/prefix";
 import { getOrCreate } from "#core/util/maps";
-import { getDomainRows, hasTransit } from "#deployment/domains/domain-rows";
+import { getDomainRows, hasTransit, listRouterDomains } from "#deployment/domains/domain-rows";
 import type { RoutingDomain } from "#deployment/domains/routing-domains";
 import { divideRoutingDomains, listRoutingDomains } from "#deployment/domains/routing-domains";
 import { listTenantDomains } from "#deployment/domains/tenant-domains";
 import { isHub } from "#deployment/domains/tenant-transits";
+import type { RouterSelector } from "#deployment/names/router-selector";
 import { getTenantSelection } from "#deployment/scope/selected-tenants";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { createLazyNetworks, resolveQueryNetwork } from "./prefix-lookup.ts";
@@ -14,24 +15,30 @@ import { createLazyNetworks, resolveQueryNetwork } from "./prefix-lookup.ts";
 /**
  * Groups the interconnected tenant domains by their longest prefix for an address. A domain has several prefixes if
  * a shared switch joins several tenants in it. Default routes are ignored, because they match every address.
+ *
+ * @param router restricts the result to the tenant of a router; null for all tenants
  */
 export function groupTenantsByMatch(
   deployment: DeploymentState,
   address: string,
+  router: RouterSelector | null,
 ): Map<string, Set<RoutingDomain>> {
   const findPart = divideRoutingDomains(deployment, (name) => isHub(deployment, name));
   const listParts = (domain: RoutingDomain) =>
     domain.tenants === undefined && domain.transitSwitches.some((name) => isHub(deployment, name))
       ? new Set(domain.routers.flatMap(({ zone, uuid }) => findPart({ kind: "router", zone, uuid }) ?? []))
       : [domain];
-  const domains =
-    getTenantSelection(deployment)?.domains ??
-    listRoutingDomains(deployment)
-      .filter(hasTransit)
-      .flatMap((domain) => listTenantDomains(deployment, domain));
+  const isSelected = ({ routers }: RoutingDomain) =>
+    router === null || routers.some(({ zone, name }) => zone === router.zone && name === router.router);
+  const domains = router?.router
+    ? listRouterDomains(deployment, router.zone, router.router)
+    : (getTenantSelection(deployment)?.domains ??
+      listRoutingDomains(deployment)
+        .filter(hasTransit)
+        .flatMap((domain) => listTenantDomains(deployment, domain)));
   const matches = new Map<string, Set<RoutingDomain>>();
   for (const domain of domains)
-    for (const part of listParts(domain)) {
+    for (const part of [...listParts(domain)].filter(isSelected)) {
       const network = resolveQueryNetwork(createLazyNetworks(getDomainRows(deployment, [part])), address);
       const prefix = parsePrefix(network ?? "");
       if (network !== null && prefix !== null && !isDefaultRoute(prefix))

@@ -38,7 +38,7 @@ export function formatRouteMatches(
     formatRouteExplanation(found, verbose, palette, annotate, selection);
   const [first] = matches;
   if (matches.length === 1) return format(first);
-  const summary = `${first.query} has ${matches.length} longest matches, in different tenants. To select a tenant, use --switch, or name a router with --source or --to.`;
+  const summary = `${first.query} has ${matches.length} longest matches, in different tenants. To select a tenant, name one of its routers with --source or --to.`;
   const shown = verbose ? matches : matches.slice(0, MAX_DISPLAYED_MATCHES);
   const rest = matches
     .slice(shown.length)

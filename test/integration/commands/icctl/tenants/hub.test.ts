@@ -107,6 +107,20 @@ describe("tenants behind a hub", { timeout: 120_000 }, () => {
     await nbctl(2, "remove NB_Global . options ic-route-denylist");
   });
 
+  test("route explain finds the longest match of each tenant behind the hub", async () => {
+    await nbctl(1, "ls-add narrow", ...link(1, "red", "narrow", "10.88.5.1/24"));
+    await nbctl(1, "ls-add wide", ...link(1, "blue", "wide", "10.88.0.1/16"));
+    await pollOutput("route explain 10.88.5.7").toMatch(
+      /10\.88\.0\.0\/16.*az1\/blue.*10\.88\.5\.0\/24.*az1\/red/s,
+    );
+    for (const option of ["--source az1/blue", "--to az2/blue"])
+      expect(await run(`route explain 10.88.5.7 ${option}`)).toMatchObject({
+        status: 0,
+        stdout: expect.not.stringContaining("10.88.5.0/24"),
+      });
+    await nbctl(1, "lrp-del red-narrow", "ls-del narrow", "lrp-del blue-wide", "ls-del wide");
+  });
+
   test("a hub that is not marked as shared does not hide a join", async () => {
     await icNbctl("clear Transit_Switch ts-hub external_ids");
     const { stdout, stderr } = await run("attach az1/red ts-blue --dry-run");
