@@ -100,13 +100,14 @@ export function compareTenants(a: Pick<TenantNetwork, "tenants">, b: Pick<Tenant
   return compareNatural(a.tenants.join(), b.tenants.join());
 }
 
-/** Returns a sort key that puts broken paths first, and then the tenants that are not healthy. */
+/** Returns a sort key that puts broken paths first, then the tenants that are not healthy, then blocked paths. */
 export function rankHealth({ paths, tenantState }: PrefixHealth): number {
   return [
     paths.has("broken"),
     paths.has("partly-broken"),
     ...PROBLEM_STATES.map((state) => state === tenantState),
     paths.has("unknown"),
+    paths.has("blocked"),
     true,
   ].indexOf(true);
 }

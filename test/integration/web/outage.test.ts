@@ -196,7 +196,9 @@ test("a tenant's page has its own state, paths and routes, and blocked paths pre
   await page.locator("h1", { hasText: "ts-t30" }).waitFor();
 
   await open("#/route/10.2.0.0%2F24", "10.2.0.0/24");
-  expect((await listVerdicts()).slice(0, 3)).toEqual(["broken", "blocked", "reachable"]);
+  await page.getByRole("table", { name: "Tenants" }).waitFor();
+  const paths = await page.locator('[data-title="Paths"]').allTextContents();
+  expect(paths.slice(0, 3)).toEqual(["1 path broken", "1 path blocked", "1 path reachable"]);
 });
 
 test("a matrix that is too large for a table shows 20 switches next to the summary", async () => {

@@ -55,11 +55,14 @@ const disableLink: ChainedMutation = (f) =>
 
 test("the topology attributes layer 2 paths to their transit switch", () => {
   const deployment = new DeploymentState(createStretchedDeployment().dumps);
-  const { destinations } = buildTopology(deployment, runChecks(deployment, DOCTOR_CHECKS));
+  const { destinations, networks } = buildTopology(deployment, runChecks(deployment, DOCTOR_CHECKS));
   expect(destinations.find((destination) => destination.switch === "leaf2")).toMatchObject({
     prefixes: ["172.16.0.2/32"],
     sources: [{ switch: "leaf1", transits: ["ts1"], verdict: "reachable" }],
   });
+  expect(networks.filter((network) => network.switch === "leaf2")).toMatchObject([
+    { prefix: "172.16.0.2/32", kind: "host", tenants: ["ts1"] },
+  ]);
 });
 
 test("two VMs on one chassis form one class, whose paths are named by switch and address", () => {

@@ -1,11 +1,13 @@
 // The networks of each tenant, and the longest match for an address among them.
 import { expect, test } from "vitest";
 import { explainRouteInTenants } from "#analysis/explain/index";
+import { listTenantNetworks } from "#analysis/reachability/index";
 import { diagnoseDeployment } from "#analysis/status/diagnose-deployment";
 import { buildTopology } from "#analysis/topology/index";
-import type { DeploymentState } from "#deployment/state/deployment-state";
+import { DeploymentState } from "#deployment/state/deployment-state";
 import { TopologySearch } from "#web/model/search";
 import { TopologyIndex } from "#web/model/topology-index";
+import { buildTenantFixture } from "../doctor/tenant-fixture.ts";
 import type { HubRouter } from "./hub-fixture.ts";
 import { buildHubFixture, convergeFixture } from "./hub-fixture.ts";
 
@@ -64,4 +66,12 @@ test.each([
 ])("the explanation of %s, to %j, covers %j", async (text, to, expected) => {
   const matches = explainRouteInTenants(await buildDeployment(), { text, from: null, to });
   expect(matches.map(({ prefix }) => prefix)).toEqual(expected);
+});
+
+test("the networks of a zone that was not read belong to the tenants that advertise them", () => {
+  const { dumps } = buildTenantFixture(2);
+  const networks = listTenantNetworks(new DeploymentState({ ...dumps, zones: dumps.zones.slice(0, 1) }));
+  expect(networks.filter(({ zone }) => zone === "az2")).toMatchObject(
+    ["ts1", "ts2"].map((name) => ({ router: null, prefix: "10.0.2.0/24", tenants: [name] })),
+  );
 });
