@@ -66,7 +66,11 @@ export function assembleTopology(
   const { report, paths, hasTransit } = selected;
   const status = deriveSelectedStatus(deployment, selected);
   const selection = describeSelection(deployment, selectedZones);
-  const unchecked = new Set(report.skipped.flatMap(({ failed, reason }) => (failed ? reason : [])));
+  const unchecked = new Set(
+    report.skipped.flatMap(({ failed, zone, reason }) =>
+      failed ? (zone === null ? reason : `${zone}: ${reason}`) : [],
+    ),
+  );
   const findings = groupByCause(deployment, report.findings);
   const findingIndex = new FindingIndex(findings);
   const faults = new Map(

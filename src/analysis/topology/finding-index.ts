@@ -20,6 +20,17 @@ export class FindingIndex {
     return sortUnique(uuids.flatMap((uuid) => this.#byRow.get(uuid ?? "") ?? []));
   }
 
+  /**
+   * Like `forRows`, but omits the findings of other zones. Their rows include the routers at both ends of the paths
+   * that they break, and the faulty port must stand out.
+   */
+  forPort(zone: string, ...uuids: readonly (string | undefined)[]): number[] {
+    return this.forRows(...uuids).filter((i) => {
+      const zones = listFindingZones(this.findings[i] ?? { zone: null });
+      return zones.length === 0 || zones.includes(zone);
+    });
+  }
+
   /** Like `forRows`, but also includes the findings of `zone`. */
   forZone(zone: string, ...uuids: readonly (string | undefined)[]): number[] {
     return sortUnique([...(this.#byZone.get(zone) ?? []), ...this.forRows(...uuids)]);

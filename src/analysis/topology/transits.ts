@@ -110,7 +110,8 @@ function buildPort(
       view === undefined
         ? null
         : others.map(({ chassis }) => describe(chassis, view.icSbIndexes.gatewayByName.has(chassis))),
-    findings: findingIndex.forRows(
+    findings: findingIndex.forPort(
+      zone?.name ?? "",
       binding._uuid,
       port.declaration?._uuid,
       view?.nbIndexes.switchPortByName.get(name)?._uuid,

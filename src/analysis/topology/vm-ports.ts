@@ -29,10 +29,10 @@ interface RankedPort {
 }
 
 /** Finds the VM ports whose name in NB or in Neutron contains `text`, best first. It reads each port once. */
-export function findVmPorts({ loadedZones }: DeploymentState, text: string): VmPortMatches {
+export function findVmPorts(deployment: DeploymentState, text: string): VmPortMatches {
   const query = text.toLowerCase();
   const matches: RankedPort[] = [];
-  for (const { name: zone, view } of loadedZones.values())
+  for (const { name: zone, view } of deployment.withOptionalIc().loadedZones.values())
     for (const port of view.nb.Logical_Switch_Port) {
       if (!VM_PORT_TYPES.has(port.type)) continue;
       const rank = rankNames(query, [port.name, getNeutronPortName(port) ?? ""], zone);

@@ -16,7 +16,6 @@ export class SearchBox {
   readonly #input = h("input", {
     type: "search",
     role: "combobox",
-    placeholder: "Find an address, network, router, zone or gateway",
     "aria-label": "Find an address, network, router, switch, zone or gateway",
     "aria-expanded": "false",
     "aria-controls": "hits",
@@ -34,10 +33,13 @@ export class SearchBox {
   #limit = INITIAL_RESULTS;
   /** The position of the selected row. The row after the shown results expands the list. */
   #selectedIndex = 0;
+  /** Set if Enter was pressed before the monitor's results for the query arrived. */
+  #opensFirstResult = false;
 
   /** @param isLive whether a monitor serves the page, and can search for VM ports */
   constructor(isLive: boolean) {
     this.#vms = isLive ? new VmLookup(() => this.#refresh()) : null;
+    this.#input.placeholder = `Find an address, ${isLive ? "VM" : "network"}, router, zone or gateway`;
     this.#input.addEventListener("input", () => this.#startQuery());
     this.#input.addEventListener("focus", () => {
       this.#search?.ensureIndex();
@@ -70,6 +72,7 @@ export class SearchBox {
   #startQuery(): void {
     this.#limit = INITIAL_RESULTS;
     this.#selectedIndex = 0;
+    this.#opensFirstResult = false;
     this.#refresh();
     this.#list.scrollTop = 0;
   }
@@ -90,6 +93,9 @@ export class SearchBox {
     this.#notes.textContent = listSearchNotes(search, query, this.#results, this.#vms).join(" ");
     this.#renderRows();
     this.#setOpen(query !== "");
+    if (!this.#opensFirstResult || found === "pending") return;
+    this.#opensFirstResult = false;
+    this.#activateRow(0);
   }
 
   #renderRows(): void {
@@ -146,8 +152,10 @@ export class SearchBox {
       this.#selectedIndex = rows.length === 0 ? 0 : (this.#selectedIndex + step + rows.length) % rows.length;
       this.#highlightSelection();
       rows[this.#selectedIndex]?.scrollIntoView({ block: "nearest" });
-    } else if (event.key === "Enter") this.#activateRow(this.#selectedIndex);
-    else if (event.key === "Escape") {
+    } else if (event.key === "Enter") {
+      this.#opensFirstResult = this.#results.length === 0 && this.#vms?.result === "pending";
+      this.#activateRow(this.#selectedIndex);
+    } else if (event.key === "Escape") {
       event.stopPropagation();
       this.#clear();
     }

@@ -28,11 +28,14 @@ export function createLinkStatusLookup(
 ): (attached: AttachedPort) => LinkStatus {
   const sending = new Set(sources.flatMap(({ sendingPorts }) => sendingPorts));
   const receiving = new Set(sources.flatMap(({ receivingPorts }) => receivingPorts));
+  const hasBrokenPath = sources.some(({ verdict }) => verdict === "broken");
   const getIdleState = ({ port }: AttachedPort): LinkStatus["state"] => {
     if (!isPortBound(port)) return "unbound";
     const own = sources.filter((source) => isSameRouter(source, port));
     const verdicts = new Set(own.map(({ verdict }) => verdict));
-    if (verdicts.has("broken") || verdicts.has("partly-broken")) return "broken";
+    // The fault of a broken path can be at the destination's port, at which no path starts.
+    const isAtFault = hasBrokenPath && index.getFindings(port).some(({ paths }) => paths !== undefined);
+    if (isAtFault || verdicts.has("broken") || verdicts.has("partly-broken")) return "broken";
     if (verdicts.has("unknown") || index.zones.get(port.zone)?.loaded !== true) return "unknown";
     return verdicts.size === 0 || verdicts.has("reachable") || verdicts.has("peer") ? "default" : "blocked";
   };

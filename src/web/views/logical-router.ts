@@ -29,7 +29,8 @@ export function buildRouterView(index: TopologyIndex, zone: string, router: stri
     .flatMap((destination) => [destination, ...destination.sources])
     .find((other) => other.zone === zone && getRouterReference(other) === router);
   const name = first === undefined ? end && describeRouter(end) : formatRouterName(first);
-  if (name === undefined || name === null) return buildNotFoundView(`router ${router} of ${zone}`);
+  if (name === undefined || name === null)
+    return buildNotFoundView(index.topology, `router ${router} of ${zone}`);
   return {
     kind: "Router",
     title: name,

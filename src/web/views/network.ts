@@ -1,5 +1,5 @@
 import type { TenantNetwork, Topology, TransitRoute } from "#analysis/topology/model";
-import { networkKey } from "#core/net/prefix";
+import { networkKey, parseAddress } from "#core/net/prefix";
 import { renderCommand } from "../components/command.ts";
 import { renderLink } from "../components/link.ts";
 import { renderPrefixHealth } from "../components/prefix-health.ts";
@@ -20,7 +20,7 @@ export function buildNetworkView(index: TopologyIndex, target: NetworkLocation):
   const network = networks
     .getNetworks(networkKey(prefix))
     .find((other) => other.zone === zone && getOwnerName(other) === owner && other.tenants.includes(tenant));
-  if (network === undefined) return buildNotFoundView(`network ${prefix} in ${zone}`);
+  if (network === undefined) return buildNotFoundView(index.topology, `network ${prefix} in ${zone}`);
   const paths = networks.selectPaths(network);
   const tenants = index.topology.tenants.filter(({ name }) => network.tenants.includes(name));
   const routes = index.getRoutesToNetwork(network.prefix).filter((route) => isRouteOf(index, network, route));
@@ -59,6 +59,8 @@ function renderTraceCommand(
   host: string | undefined,
 ): HTMLElement {
   const placeholders = host === undefined ? ["SOURCE", "VM"] : ["SOURCE"];
+  // `trace` accepts a zone only before a port, and no port may have the address.
+  const target = host !== undefined && parseAddress(host) !== null ? host : `${zone}/${host ?? "VM"}`;
   return h(
     "section",
     { class: "trace" },
@@ -70,7 +72,7 @@ function renderTraceCommand(
     ),
     renderCommand({
       zone: null,
-      argv: traceCommand.map((word) => (word === "TARGET" ? `${zone}/${host ?? "VM"}` : word)),
+      argv: traceCommand.map((word) => (word === "TARGET" ? target : word)),
       placeholders,
     }),
   );

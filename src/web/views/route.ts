@@ -36,7 +36,7 @@ export function buildRouteView(index: TopologyIndex, prefix: string, tenantName?
   const uses = tenant === null ? listPrefixUses(index, networks, network) : [];
   if (countTenants(uses) > 1 || (uses.length > 0 && routes.length === 0))
     return buildTenantList(network, uses);
-  if (routes.length === 0) return buildNotFoundView(`route to ${prefix}`);
+  if (routes.length === 0) return buildNotFoundView(index.topology, `route to ${prefix}`);
   const aggregate = routes.some(({ state }) => state === "advertised")
     ? undefined
     : routes.find(({ suppressedBy }) => suppressedBy)?.suppressedBy;

@@ -25,7 +25,7 @@ export function buildTransitDatapathView(
   // A new transit datapath has no state until the monitor has evaluated it.
   const scope = tenant ?? { transit: name };
   const transit = index.findTransit(kind, scope.transit);
-  if (transit === undefined) return buildNotFoundView(`transit ${kind} ${name}`);
+  if (transit === undefined) return buildNotFoundView(index.topology, `transit ${kind} ${name}`);
   const ownPorts = transit.ports.filter((port) => hasPort(scope, port.name));
   const ports = ownPorts.map((port) => ({ port, transit }));
   const paths = selectTenantPaths(index, scope);

@@ -22,8 +22,11 @@ export interface WebView {
  * Builds the view that is shown when a link's target is not in the topology, for example because the link is
  * outdated.
  */
-export function buildNotFoundView(what: string): WebView {
-  const text = `This topology has no ${what}. It may have been removed after the link was created.`;
+export function buildNotFoundView({ uncheckedReasons, selection }: Topology, what: string): WebView {
+  const cause = uncheckedReasons
+    ? "It may still exist, because the results are incomplete."
+    : `It may ${selection ? "be outside the selection, or " : ""}have been removed after the link was created.`;
+  const text = `This topology has no ${what}. ${cause}`;
   return { kind: "Not found", title: what, facts: [], diagram: null, sections: [h("p", {}, text)] };
 }
 

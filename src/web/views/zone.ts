@@ -23,7 +23,7 @@ const MAX_DIAGRAM_PORTS = 6;
 
 export function buildZoneView(index: TopologyIndex, name: string): WebView {
   const zone = index.zones.get(name);
-  if (zone === undefined) return buildNotFoundView(`zone ${name}`);
+  if (zone === undefined) return buildNotFoundView(index.topology, `zone ${name}`);
   const { gateways, text } = zone;
   const ports = index.getPorts(name);
   const { state, summary } = summarizeZone(index, zone);
@@ -37,7 +37,10 @@ export function buildZoneView(index: TopologyIndex, name: string): WebView {
         formatQuantity(gateways.length, "gateway"),
         formatQuantity(ports.length, "port"),
       ]),
-      ...(zone.loaded ? [] : [zone.peer ? "peer: only IC-SB was read" : "databases unavailable"]),
+      ...(zone.peer ? ["peer: only IC-SB was read"] : []),
+      ...(!zone.peer && index.topology.unavailable.some((database) => database.zone === name)
+        ? ["databases unavailable"]
+        : []),
     ],
     diagram: ports.length > MAX_DIAGRAM_PORTS ? null : createPortDiagram(index, ports, name),
     sections: [

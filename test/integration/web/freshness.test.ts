@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, expect, onTestFinished, test } from "vitest";
+import type { TopologyPort } from "#analysis/topology/model";
 import { joinCtlCommands } from "#sandbox/command-line";
 import { describeTenant } from "#sandbox/layouts/tenants";
 import { startMonitor } from "#test/harness/icctl/monitor";
@@ -114,8 +115,13 @@ test("every view withdraws its verdict within 45 s after the monitor freezes, an
 
   process.kill(Number(monitor.pid), "SIGCONT");
   await page.locator("h1.failed").waitFor();
-  await page.locator(".event-log time").first().waitFor();
+  await page.locator(".event-log li", { hasText: "IC0655" }).waitFor();
   expect(await page.locator(".notice .alert").innerText()).toBe("");
+  // The lost paths have rows in all zones, but only the faulty port is marked.
+  const { transits } = await (await monitor.request("/api/v1/topology")).json();
+  expect(transits[0].ports.filter(({ findings }: TopologyPort) => findings.length > 0)).toMatchObject([
+    { zone: "az2" },
+  ]);
   for (const time of await page.locator("time").allTextContents()) expect(time).toMatch(TIME);
 });
 
@@ -182,7 +188,7 @@ test("an outdated analysis is not shown as live, although the monitor responds",
 test.each(["az2/nb", "ic-sb"])(
   "without %s, every view reports that the results are incomplete",
   async (name) => {
-    const { link } = await serve();
+    const { monitor, link } = await serve();
     const live = await openLivePage(link);
     const server = (await getSandbox()).processes.get(name);
     await server?.stop();
@@ -191,6 +197,8 @@ test.each(["az2/nb", "ic-sb"])(
       await waitForStatus(0);
     });
     await live.locator(".notice .alert", { hasText: "incomplete" }).waitFor();
+    const vms = await (await monitor.request("/api/v1/vms?name=t1-az1")).json();
+    expect(vms).toMatchObject({ vms: [{ name: "t1-az1-vm1" }] });
     for (const page of [live, (await exportPage()).page]) {
       expect(
         await readViews(page, async () => /incomplete/.test(await page.locator(".notice").innerText())),
@@ -198,6 +206,8 @@ test.each(["az2/nb", "ic-sb"])(
       expect(await readViews(page, async () => /^incomplete/i.test(await page.title()))).toEqual([true]);
       const hasZero = async () => /\b0 (zone|port|gateway)s/.test(await page.locator("main").innerText());
       expect(await readViews(page, hasZero)).toEqual([false]);
+      const blamesRemoval = async () => /been removed/.test(await page.locator("main").innerText());
+      expect(await readViews(page, blamesRemoval)).toEqual([false]);
       await page.goto(new URL("#/findings", page.url()).href);
       await page.locator("h1.unknown", { hasText: "incomplete" }).waitFor();
     }

@@ -221,6 +221,12 @@ describe("tenants with equal addresses, of which t2 has failed", () => {
     expect(
       await run(env, ...(await readTraceArguments(page.getByRole("option"), "t2-az1-vm1"))),
     ).toMatchObject({ status: 2 });
+    await search(page, "10.2.0.99");
+    const unused = await readTraceArguments(page.getByRole("option").first(), "t2-az1-vm1");
+    expect(await run(env, ...unused)).toMatchObject({ status: 2 });
+    await page.getByRole("combobox").fill("t3-az1-vm1");
+    await page.keyboard.press("Enter");
+    await page.waitForURL(/t3-az1-vm1/);
     await search(page, "idle");
     expect(await readNotes(page)).toContain("omits 5 VM ports");
     expect(parseJsonOutput(await (await monitor.request("/api/v1/vms?name=idle10")).text())).toMatchObject({
@@ -263,11 +269,7 @@ test("a network on a transit router is found, although it has no path", async ()
   expect(await search(page, "10.77.0.9")).toEqual([
     expect.stringMatching(/^network \| 10.77.0.0\/24 \| tr1.* · az2\/tr1 \| no paths$/),
   ]);
-  expect(await readTraceArguments(page.getByRole("option"), "vm1")).toEqual([
-    "trace",
-    "vm1",
-    "az2/10.77.0.9",
-  ]);
+  expect(await readTraceArguments(page.getByRole("option"), "vm1")).toEqual(["trace", "vm1", "10.77.0.9"]);
 });
 
 test.each([undefined, ...(Object.keys(PLATFORM_LAYOUTS) as PlatformName[])])(

@@ -3,6 +3,7 @@ import { diagnoseDeployment } from "#analysis/status/diagnose-deployment";
 import { buildTopology } from "#analysis/topology/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import type { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
+import { setRouterPort } from "#test/harness/analysis/fixture-mutations";
 import { createLinkStatusLookup } from "#web/model/link-status";
 import { countVerdicts, findDestinations } from "#web/model/paths";
 import { TopologyIndex } from "#web/model/topology-index";
@@ -45,4 +46,9 @@ test.each([
 test("a drop policy blocks the path although both routers have routes", () => {
   const fixture = addPolicy(createDeploymentWithVms(), { match: "ip4", action: "drop" });
   expect(describePaths(fixture)).toEqual({ counts: { blocked: 1 }, links: ["default", "blocked"] });
+});
+
+test("a disabled port of the destination has a broken link", () => {
+  const fixture = setRouterPort(1, "lr1-ts1", { enabled: false })(createDeploymentWithVms());
+  expect(describePaths(fixture)).toEqual({ counts: { broken: 1 }, links: ["broken", "broken"] });
 });
