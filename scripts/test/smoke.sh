@@ -8,6 +8,7 @@ files=(
   test/oracle/commands/ctl/differential.test.ts
   test/integration/commands/ctl/process.test.ts
   test/integration/commands/ctl/tls.test.ts
+  test/integration/commands/input-files.test.ts
   test/integration/commands/controller/startup.test.ts
   test/integration/commands/icctl/arguments.test.ts
   test/integration/package/licenses.test.ts

@@ -2,8 +2,10 @@
  * Token authentication for HTTP. Browsers use Basic authentication, with the token as the password and any
  * user name. Programs send `Authorization: Bearer TOKEN`.
  */
+
 import { createHash, timingSafeEqual } from "node:crypto";
-import { readFileSync } from "node:fs";
+import { INPUT_LIMITS, readTextFile } from "ovsdb-client-ts/internal";
+import { describeErrno } from "#core/util/system-error";
 import type { HttpRequest } from "./http-request.ts";
 import type { HttpResponse } from "./http-server.ts";
 import { textResponse } from "./http-server.ts";
@@ -22,11 +24,9 @@ export function parseToken(text: string): string | null {
 export function readTokenFile(file: string): string {
   let token: string | null;
   try {
-    token = parseToken(readFileSync(file, "utf8"));
+    token = parseToken(readTextFile(file, INPUT_LIMITS.token));
   } catch (error) {
-    throw new DaemonError(
-      `cannot read token file: ${error instanceof Error ? error.message : String(error)}`,
-    );
+    throw new DaemonError(`cannot read token file ${file}: ${describeErrno(error)}`);
   }
   if (token === null)
     throw new DaemonError(

@@ -25,10 +25,10 @@ export function setWriteListener(listener: ((descriptor: 1 | 2) => void) | null)
  *
  * @returns false if the text could not be written.
  */
-export function writeStdio(descriptor: 1 | 2, text: string): boolean {
+export function writeStdio(descriptor: 1 | 2, text: string | Buffer): boolean {
   if (descriptor === 1 && hasStdoutFailed) return false;
-  if (text !== "") writeListener?.(descriptor);
-  if (descriptor === 1 && text !== "") {
+  if (text.length > 0) writeListener?.(descriptor);
+  if (descriptor === 1 && text.length > 0) {
     outputListener?.();
     outputListener = null;
   }

@@ -1,10 +1,10 @@
 // Runs OVN Interconnection on one machine: the IC databases and any number of availability zones, on unix
 // sockets in one directory. Each database has its own ovsdb-server, as in production.
 
-import { readFileSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { JsonObject, OvsSchema } from "ovsdb-client-ts";
-import { onAbort } from "ovsdb-client-ts/internal";
+import { INPUT_LIMITS, onAbort, readTextFile } from "ovsdb-client-ts/internal";
 import { formatDatabaseFile } from "ovsdb-client-ts/testing";
 import { extendSchema } from "#core/model/rbac/index";
 import { ADVERTISE_OPTION, LEARN_OPTION } from "#core/schema/keys/index";
@@ -208,7 +208,7 @@ class RunningSandbox implements Sandbox {
     const source = this.#installation.schemas.get(schema) ?? schema;
     let text: string;
     try {
-      text = readFileSync(source, "utf8");
+      text = readTextFile(source, INPUT_LIMITS.schema);
       if (rbac !== undefined) text = JSON.stringify(extendSchema(JSON.parse(text)));
       writeFileSync(file, formatDatabaseFile(text, rows), { mode: 0o640 });
     } catch (error) {

@@ -4,7 +4,7 @@ import { toPrintableJson } from "#core/util/printable";
  * The version of the `--json` format. The version is incremented for incompatible changes, but not when
  * properties are added.
  */
-const JSON_OUTPUT_VERSION = 1;
+export const JSON_OUTPUT_VERSION = 1;
 
 /** Adds the members that identify the format of a command's result. */
 export function toJsonDocument(command: string, body: object): object {

@@ -1,9 +1,10 @@
 // The config file: see ovn-ic-config(5).
 
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { homedir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import type { TlsOptions } from "ovsdb-client-ts";
+import { INPUT_LIMITS, readTextFile } from "ovsdb-client-ts/internal";
 import { parse, TomlError } from "smol-toml";
 import type { Environment } from "../util/default-remotes.ts";
 import { getInstallPrefix, resolveRemotePaths } from "../util/default-remotes.ts";
@@ -73,7 +74,7 @@ export function readConfig(path: string, required: boolean): DeploymentConfig {
   const untrustedAccess = findUntrustedAccess(path);
   let text: string;
   try {
-    text = readFileSync(path, "utf8");
+    text = readTextFile(path, INPUT_LIMITS.config);
   } catch (error) {
     if (!required && getErrno(error) === "ENOENT") return EMPTY_CONFIG;
     throw new ConfigError(`${path}: could not be read (${describeErrno(error)})`);
@@ -90,7 +91,7 @@ export function readConfig(path: string, required: boolean): DeploymentConfig {
 /** Returns the line number of the `[zones.LABEL]` header, or null if the file has no such header. */
 export function findZoneHeaderLine(path: string, label: string): number | null {
   const headers = [label, `"${label}"`, `'${label}'`].map((key) => `[zones.${key}]`);
-  const lines = existsSync(path) ? readFileSync(path, "utf8").split("\n") : [];
+  const lines = existsSync(path) ? readTextFile(path, INPUT_LIMITS.config).split("\n") : [];
   return lines.findIndex((line) => headers.some((header) => line.trim().startsWith(header))) + 1 || null;
 }
 
@@ -176,12 +177,9 @@ class ConfigParser {
     const tls: TlsOptions = {};
     for (const name of names) {
       const value = table[name];
-      if (value === undefined || value === false) continue;
-      setTlsSetting(
-        tls,
-        name,
-        name === "ssl-check-name" ? "" : this.#expectString(`${where}.${name}`, value),
-      );
+      if (value === undefined) continue;
+      if (name === "ssl-check-name") tls.checkName = this.#expectBoolean(`${where}.${name}`, value);
+      else setTlsSetting(tls, name, this.#expectString(`${where}.${name}`, value));
     }
     return resolveTlsPaths(tls, this.#directory);
   }
@@ -197,6 +195,11 @@ class ConfigParser {
     if (typeof value !== "object" || value === null || Array.isArray(value) || value instanceof Date)
       throw new ConfigError(`${where} must be a table`);
     return { ...value };
+  }
+
+  #expectBoolean(where: string, value: unknown): boolean {
+    if (typeof value === "boolean") return value;
+    throw new ConfigError(`${where} must be true or false, without quotes`);
   }
 
   #expectString(where: string, value: unknown): string {

@@ -2,11 +2,11 @@
  * Probes every server of a database. A client uses only the first suitable server. Without probing, failed
  * cluster members and expiring certificates would go unnoticed until a failover.
  */
+
 import { X509Certificate } from "node:crypto";
-import { readFileSync } from "node:fs";
 import type { TlsOptions } from "ovsdb-client-ts";
 import type { Connection } from "ovsdb-client-ts/internal";
-import { fetchPeerCertificates, getPeerCertificates } from "ovsdb-client-ts/internal";
+import { fetchPeerCertificates, getPeerCertificates, readPemFile } from "ovsdb-client-ts/internal";
 import type { DatabaseServers, ProbeLimits } from "#core/connection/database-servers";
 import type { ServerConnection } from "#core/connection/server-connection";
 import { findSchemaVersion, getFirstRow } from "#core/connection/server-connection";
@@ -100,7 +100,7 @@ function readCertificateFiles({ certificate, caCert, bootstrapCaCert }: TlsOptio
 
 function readCertificates(file: string): CertificateInfo[] {
   try {
-    const text = readFileSync(file, "utf8");
+    const text = readPemFile(file).toString("latin1");
     const parts = text.match(/-----BEGIN CERTIFICATE-----.*?-----END CERTIFICATE-----/gs) ?? [];
     return parts.map((part) => describeCertificate(new X509Certificate(part)));
   } catch {

@@ -8,10 +8,10 @@
 import { createHash } from "node:crypto";
 import { once } from "node:events";
 import { buffer } from "node:stream/consumers";
-import { createGunzip, createGzip } from "node:zlib";
+import { constants, createGunzip, createGzip, gunzipSync } from "node:zlib";
 import type { JsonObject, JsonValue } from "ovsdb-client-ts";
 import { ProtocolError, stringifyJson } from "ovsdb-client-ts";
-import { Framer, isJsonObject } from "ovsdb-client-ts/internal";
+import { Framer, INPUT_LIMITS, isJsonObject } from "ovsdb-client-ts/internal";
 import type { DatabaseName } from "#core/model/index";
 import { is, requireArguments } from "#core/util/arguments";
 import type { DumpResult } from "./database-dump.ts";
@@ -29,7 +29,7 @@ import {
 const FORMAT = "ovn-ic snapshot";
 const VERSION = 1;
 /** The maximum decompressed size, which limits memory use. */
-const MAX_SNAPSHOT_BYTES = 1024 * 1024 * 1024;
+const MAX_SNAPSHOT_BYTES = INPUT_LIMITS.snapshot;
 
 /**
  * Text reports that are stored in a snapshot, keyed by name. Examples are the doctor report, the versions and
@@ -151,6 +151,25 @@ export async function parseSnapshot(
   };
 }
 
+/** The number of bytes that `requireSnapshotStart` needs. They hold the start of the header. */
+export const SNAPSHOT_START_BYTES = 4096;
+
+/** Checks the first bytes of a file, so that a large wrong file need not be read. @throws SnapshotError */
+export function requireSnapshotStart(start: Buffer): void {
+  let text: Buffer;
+  try {
+    text = gunzipSync(start.subarray(0, SNAPSHOT_START_BYTES), { finishFlush: constants.Z_SYNC_FLUSH });
+  } catch (error) {
+    throw createGzipError(error);
+  }
+  if (!text.includes(JSON.stringify(FORMAT))) throw new SnapshotError("not a snapshot");
+}
+
+function createGzipError(cause: unknown): SnapshotError {
+  const reason = cause instanceof Error ? cause.message : String(cause);
+  return new SnapshotError(`file is truncated or is not a snapshot: ${reason}`, { cause });
+}
+
 /**
  * Measures the decompressed size without keeping the data. Parsed JSON needs several times the memory of its
  * text, so the size must be known before parsing starts.
@@ -220,8 +239,7 @@ async function* decompress(bytes: Buffer): AsyncGenerator<Buffer, void, void> {
   try {
     for await (const chunk of zip) yield chunk;
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
-    throw new SnapshotError(`file is truncated or is not a snapshot: ${reason}`, { cause: error });
+    throw createGzipError(error);
   }
 }
 

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 import { canonicalizeSchema } from "./canonicalize-schema.ts";
-import { readSchema } from "./read-schema.ts";
+import { readSchema, readSourceFile } from "./read-schema.ts";
 import type { SchemaSelection } from "./schema-module.ts";
 import { generateSchemaModule, isSameModule } from "./schema-module.ts";
 import { parseDocumentation } from "./xml-documentation.ts";
@@ -84,7 +84,7 @@ async function generate(argv: readonly string[]): Promise<CliResult> {
     name: values.name,
     tables: values.tables === undefined ? undefined : parseSelection(values.tables),
     documentation:
-      documentation === undefined ? undefined : parseDocumentation(readFileSync(documentation, "utf8")),
+      documentation === undefined ? undefined : parseDocumentation(readSourceFile(documentation)),
   });
   if (output === undefined) return { status: 0, stdout: text };
   const isUpToDate = existsSync(output) && isSameModule(readFileSync(output, "utf8"), text);

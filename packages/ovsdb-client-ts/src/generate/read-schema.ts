@@ -1,8 +1,8 @@
-import { readFileSync } from "node:fs";
 import { Connection } from "../jsonrpc/connection.ts";
 import type { JsonValue } from "../jsonrpc/json.ts";
 import { isJsonArray, parseJson } from "../jsonrpc/json.ts";
 import { ConnectionError, SchemaError, UsageError } from "../support/errors.ts";
+import { INPUT_LIMITS, InputError, readTextFile } from "../support/read-file.ts";
 import { connect } from "../transport/connect.ts";
 import { isPassive, parseRemotes } from "../transport/remote.ts";
 import type { TlsOptions } from "../transport/tls.ts";
@@ -23,7 +23,7 @@ export interface ReadSchemaOptions {
  */
 export async function readSchema(source: string, options: ReadSchemaOptions): Promise<JsonValue> {
   if (!/^(unix|tcp|ssl):/.test(source)) {
-    const text = readFileSync(source, "utf8");
+    const text = readSourceFile(source);
     try {
       return parseJson(text);
     } catch (cause) {
@@ -41,6 +41,17 @@ export async function readSchema(source: string, options: ReadSchemaOptions): Pr
     return await connection.request("get_schema", [database], { timeout });
   } finally {
     connection.close(null);
+  }
+}
+
+/** Reads a schema or its documentation. @throws UsageError if the file is too large or not UTF-8; file system errors. */
+export function readSourceFile(file: string): string {
+  try {
+    return readTextFile(file, INPUT_LIMITS.schema);
+  } catch (error) {
+    throw error instanceof InputError
+      ? new UsageError(`${file}: could not be read (${error.message})`)
+      : error;
   }
 }
 

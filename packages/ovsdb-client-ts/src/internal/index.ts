@@ -27,6 +27,14 @@ export type { RequiredRule, Rule, Rules, Shape } from "../support/arguments.ts";
 export { findArgumentError, is } from "../support/arguments.ts";
 export { formatDuration } from "../support/clock.ts";
 export { findClosestMatch } from "../support/nearest.ts";
+export {
+  BoundedBuffer,
+  decodeText,
+  INPUT_LIMITS,
+  InputError,
+  readPemFile,
+  readTextFile,
+} from "../support/read-file.ts";
 export { waitFor } from "../support/wait.ts";
 export { getCipherOptions } from "../transport/ciphers.ts";
 export { fetchPeerCertificates } from "../transport/connect.ts";

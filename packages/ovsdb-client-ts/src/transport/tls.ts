@@ -6,15 +6,16 @@
  *
  * The files are reread for each connection, so rotated certificates take effect on the next connection.
  */
+
 import type { KeyObject } from "node:crypto";
 import { createPrivateKey, X509Certificate } from "node:crypto";
-import { readFileSync } from "node:fs";
 import { isIP } from "node:net";
 import type { PeerCertificate, SecureContextOptions } from "node:tls";
 import { checkServerIdentity } from "node:tls";
 import type { Rule } from "../support/arguments.ts";
 import { is } from "../support/arguments.ts";
 import { ConnectionError } from "../support/errors.ts";
+import { readPemFile } from "../support/read-file.ts";
 import { findCaFileToBootstrap } from "./bootstrap-ca.ts";
 import { getCipherOptions } from "./ciphers.ts";
 import { findKeyMaterialError } from "./key-material.ts";
@@ -135,7 +136,7 @@ function loadOwnCredentials(peer: string, options: TlsOptions): SecureContextOpt
   const cert = readPem(peer, "certificate", options.certificate);
   // Check for an empty key or certificate file. If either file is empty, Node.js behaves as if no credentials
   // were configured. Without this check, the only symptom would be that the server rejects the connection.
-  if (key.trim() === "" || cert.trim() === "") checkKeyPair(peer, options);
+  if (key.length === 0 || cert.length === 0) checkKeyPair(peer, options);
   return {
     key,
     cert,
@@ -185,16 +186,16 @@ function checkKeyPair(peer: string, { privateKey = "", certificate = "" }: TlsOp
  * Reads and validates the CA file. Validation is needed because Node.js ignores invalid contents, and trusts
  * the public CAs if the file is empty.
  */
-function readCa(peer: string, file: string): string {
-  const text = readPem(peer, "CA certificate", file);
-  parseCertificate(peer, "CA certificate", file, text);
-  return text;
+function readCa(peer: string, file: string): Buffer {
+  const pem = readPem(peer, "CA certificate", file);
+  parseCertificate(peer, "CA certificate", file, pem);
+  return pem;
 }
 
 /** Parses the first certificate in a file. */
-function parseCertificate(peer: string, what: string, file: string, text: string): X509Certificate {
+function parseCertificate(peer: string, what: string, file: string, pem: Buffer): X509Certificate {
   return parsePem(
-    () => new X509Certificate(text),
+    () => new X509Certificate(pem),
     () => throwTlsError(peer, `the ${what} file ${file} contains no certificate`),
   );
 }
@@ -234,10 +235,10 @@ export function getSniName(options: TlsOptions, host: string): string {
   return options.serverName ?? (isIP(host.replace(/%.*/, "")) === 0 ? host : "");
 }
 
-function readPem(peer: string, what: string, file: string): string {
+function readPem(peer: string, what: string, file: string): Buffer {
   if (file === "") throwTlsError(peer, `the name of the ${what} file is empty`);
   try {
-    return readFileSync(file, "utf8");
+    return readPemFile(file);
   } catch (error) {
     const reason = error instanceof Error ? describeSocketError(error) : String(error);
     return throwTlsError(peer, `cannot read the ${what} file ${file}: ${reason}`, error);

@@ -16,7 +16,7 @@ import { buildOptionTable, parseBatchOptions, parseCommands } from "../command-l
 import type { OutputWriter, ParsedCommandLine } from "../run/index.ts";
 import { connectToDatabase, executeCommandLine, ReplicaCache } from "../run/index.ts";
 import type { InputLine } from "./batch/input.ts";
-import { formatInputName, readLines } from "./batch/input.ts";
+import { BatchInputError, formatInputName, readLines } from "./batch/input.ts";
 import { splitShellWords } from "./batch/shell-words.ts";
 import { runOneShot } from "./one-shot.ts";
 
@@ -39,7 +39,7 @@ export async function runBatch(
   print: OutputWriter,
 ): Promise<number> {
   const batch = new BatchRunner(context, commands, print, formatInputName(file));
-  const lines = readLines(file);
+  const lines = readLines(file, singleTransaction);
   try {
     if (singleTransaction) return await batch.runInSingleTransaction(lines);
     let status = 0;
@@ -115,6 +115,7 @@ class BatchRunner {
       if (commands.length > 0) await runOneShot({ ...this.#context, commands }, this.#print);
       return 0;
     } catch (error) {
+      if (error instanceof BatchInputError) throw error;
       const command = error instanceof CommandError ? error.command : null;
       this.#report(command === null ? number : (numbers[command] ?? 0), error);
       return 1;

@@ -1,9 +1,10 @@
 // Saved plans. A plan file is never executed directly. Instead, the command computes the plan again and
 // checks that the new plan matches the saved plan.
 
-import { parseJson } from "ovsdb-client-ts";
-import { isJsonObject } from "ovsdb-client-ts/internal";
+import { parseJson, stringifyJson } from "ovsdb-client-ts";
+import { INPUT_LIMITS, isJsonObject } from "ovsdb-client-ts/internal";
 import { CommandError } from "#commands/shared/index";
+import { JSON_OUTPUT_VERSION } from "#commands/shared/json-output";
 import type { ApprovedPlan } from "#operations/pipeline/index";
 import { readInputFile } from "../files/files.ts";
 
@@ -13,7 +14,7 @@ import { readInputFile } from "../files/files.ts";
  * @throws CommandError if the file does not contain a plan for this command
  */
 export function readPlan(file: string, command: string): ApprovedPlan {
-  const text = readInputFile(file).toString("utf8");
+  const text = readInputFile(file, INPUT_LIMITS.plan);
   const plan = (() => {
     try {
       return parseJson(text);
@@ -24,7 +25,13 @@ export function readPlan(file: string, command: string): ApprovedPlan {
   const invalid = new CommandError(`${file}: not a plan file`, {
     hints: ["create one with --dry-run --out FILE"],
   });
-  if (!isJsonObject(plan) || typeof plan.digest !== "string") throw invalid;
+  if (!isJsonObject(plan) || plan.version === undefined || plan.command === undefined) throw invalid;
+  if (plan.version !== JSON_OUTPUT_VERSION)
+    throw new CommandError(
+      `${file}: unsupported plan version ${stringifyJson(plan.version)} (expected ${JSON_OUTPUT_VERSION})`,
+      { hints: ["use the release that wrote the plan, or create the plan again with --dry-run --out FILE"] },
+    );
+  if (typeof plan.digest !== "string") throw invalid;
   if (plan.command !== command)
     throw new CommandError(`${file}: the plan is for ovn-icctl ${String(plan.command)}, not ${command}`);
   const { steps, impact, paths, errors } = plan;

@@ -40,9 +40,10 @@ export interface DeploymentWithTargets {
 
 /** Creates the option `--from`. */
 export function fromOption(): Option {
-  return new Option("--from <FILE>", "Read a snapshot, OVSDB file or directory; repeatable").argParser(
-    collectValues,
-  );
+  return new Option(
+    "--from <FILE>",
+    "Read a snapshot (- for standard input), OVSDB file or directory; repeatable",
+  ).argParser(collectValues);
 }
 
 /**

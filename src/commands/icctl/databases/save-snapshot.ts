@@ -2,6 +2,7 @@ import { existsSync, statSync } from "node:fs";
 import { CommandError, writeEscaped } from "#commands/shared/index";
 import { EXIT_STATUS, print } from "#commands/shared/output";
 import { toPrintable } from "#core/util/printable";
+import { writeStdio } from "#daemon/stdio";
 import { readDumps } from "#deployment/reader/index";
 import type { DumpResult } from "#deployment/state/database-dump";
 import { isDatabaseDump } from "#deployment/state/database-dump";
@@ -9,7 +10,7 @@ import type { DeploymentDumps } from "#deployment/state/deployment-state";
 import { iterateDumps } from "#deployment/state/deployment-state";
 import type { SnapshotReports } from "#deployment/state/snapshot";
 import { writeSnapshot } from "#deployment/state/snapshot";
-import { checkOverwrite, writeFileAtomically } from "../files/files.ts";
+import { checkOverwrite, STANDARD_STREAM, writeFileAtomically } from "../files/files.ts";
 import type { DeploymentOptions } from "./read-deployment.ts";
 import { openSource } from "./read-deployment.ts";
 import { describeReadFailures } from "./unreadable-zones.ts";
@@ -25,7 +26,7 @@ export interface SnapshotContents {
 }
 
 /**
- * Saves all readable databases to a file, atomically. If a configured database is unreadable, an existing file
+ * Saves all readable databases to a file, atomically, or to standard output for "-". If a configured database is unreadable, an existing file
  * is not replaced.
  *
  * @param command the subcommand's name, for messages
@@ -38,7 +39,12 @@ export async function saveSnapshot(
   options: SaveSnapshotOptions,
   prepare?: (dumps: DeploymentDumps) => Promise<SnapshotContents>,
 ): Promise<number> {
-  checkOverwrite(file, options.overwrite === true);
+  const isStream = file === STANDARD_STREAM;
+  if (!isStream) checkOverwrite(file, options.overwrite === true);
+  else if (process.stdout.isTTY)
+    throw new CommandError("refusing to write a snapshot to a terminal", {
+      hints: ["redirect the output, or name a file"],
+    });
   const dumps = await readDumps(await openSource(options), { complete: true });
   const unreachable = flattenDumps(dumps).flatMap(([zone, dump]) =>
     isDatabaseDump(dump) ? [] : { ...dump, name: formatDatabaseName(zone, dump) },
@@ -47,17 +53,21 @@ export async function saveSnapshot(
     writeEscaped(2, `ovn-icctl ${command}: ${toPrintable(message)}\n`);
   const successfulDumps = [...iterateDumps(dumps)];
   if (successfulDumps.length === 0) throw new CommandError("cannot read any database; no file was written");
-  if (unreachable.some(({ remote }) => remote !== null) && hasContents(file))
+  if (unreachable.some(({ remote }) => remote !== null) && !isStream && hasContents(file))
     throw new CommandError(`${file} was not replaced: the new snapshot is incomplete`, {
       hints: ["save it under another name"],
     });
   const { dumps: stored, reports }: SnapshotContents = (await prepare?.(dumps)) ?? { dumps };
   const bytes = await writeSnapshot(stored, new Date().toISOString(), reports);
-  writeFileAtomically(file, bytes);
   const also = reports === undefined ? "" : `, ${reports.size} reports (${[...reports.keys()].join(", ")})`;
-  print(
-    `${toPrintable(file)}: ${successfulDumps.length} databases${also}, ${Math.ceil(bytes.length / 1024)} KiB\n`,
-  );
+  const summary = `${successfulDumps.length} databases${also}, ${Math.ceil(bytes.length / 1024)} KiB\n`;
+  if (isStream) {
+    writeStdio(1, bytes);
+    writeEscaped(2, `ovn-icctl ${command}: ${summary}`);
+  } else {
+    writeFileAtomically(file, bytes);
+    print(`${toPrintable(file)}: ${summary}`);
+  }
   return unreachable.length === 0 ? EXIT_STATUS.ok : EXIT_STATUS.unknown;
 }
 

@@ -1,3 +1,4 @@
+import { INPUT_LIMITS } from "ovsdb-client-ts/internal";
 import { CommandError, writeEscaped } from "#commands/shared/index";
 import { addClosingNote, markIncomplete } from "#commands/shared/output";
 import { DATABASE_LABELS } from "#core/model/index";
@@ -11,8 +12,8 @@ import type { DeploymentDumps } from "#deployment/state/deployment-state";
 import { iterateDumps } from "#deployment/state/deployment-state";
 import { SnapshotError } from "#deployment/state/dump-codec";
 import type { IncrementalLoader } from "#deployment/state/incremental-loader";
-import { parseSnapshot } from "#deployment/state/snapshot";
-import { readInputFile } from "./files.ts";
+import { parseSnapshot, requireSnapshotStart, SNAPSHOT_START_BYTES } from "#deployment/state/snapshot";
+import { nameInputFile, readInputBytes, STANDARD_STREAM } from "./files.ts";
 
 /**
  * Reads the dumps in a snapshot file.
@@ -21,7 +22,7 @@ import { readInputFile } from "./files.ts";
  * @throws CommandError
  */
 export async function readSnapshotFile(file: string, loader?: IncrementalLoader): Promise<DeploymentDumps> {
-  const bytes = readInputFile(file);
+  const bytes = await readSnapshotBytes(file);
   try {
     return (await parseSnapshot(bytes, loader?.takeRows)).dumps;
   } catch (error) {
@@ -30,11 +31,30 @@ export async function readSnapshotFile(file: string, loader?: IncrementalLoader)
   }
 }
 
+/** Reads a snapshot file, or standard input for "-". Any other file is refused after its first bytes. @throws CommandError */
+export function readSnapshotBytes(file: string): Promise<Buffer> {
+  let start = Buffer.alloc(0);
+  return readInputBytes(file, INPUT_LIMITS.snapshot, (chunk) => {
+    if (start.length >= SNAPSHOT_START_BYTES) return;
+    start = Buffer.concat([start, chunk]);
+    try {
+      if (start.length >= SNAPSHOT_START_BYTES) requireSnapshotStart(start);
+    } catch (error) {
+      throw error instanceof SnapshotError ? createSnapshotFileError(file, error) : error;
+    }
+  });
+}
+
+/** Checks whether an argument names an OVSDB file or a directory. Standard input can hold only a snapshot. */
+export async function isDatabaseArgument(path: string): Promise<boolean> {
+  return path !== STANDARD_STREAM && isDatabasePath(path);
+}
+
 const ARCHIVE_SUFFIX = /\.(tar|tgz|gz|xz|bz2|zst|zip)$/;
 
 export function createSnapshotFileError(file: string, { message }: Error): CommandError {
   const hints = ARCHIVE_SUFFIX.test(file) ? ["if this archive contains OVSDB files, unpack it first"] : [];
-  return new CommandError(`${file}: ${message}`, { hints });
+  return new CommandError(`${nameInputFile(file)}: ${message}`, { hints });
 }
 
 /**
@@ -55,7 +75,7 @@ async function readDumpFiles(
         hints: ["read the databases or a snapshot instead"],
       },
     );
-  const isDatabase = await Promise.all(paths.map(isDatabasePath));
+  const isDatabase = await Promise.all(paths.map(isDatabaseArgument));
   if (!isDatabase.includes(true)) return combineSnapshots(paths, loader);
   const other = paths.find((_, i) => !isDatabase[i]);
   if (other !== undefined) {

@@ -1,29 +1,78 @@
 // Reads and writes the files specified on the command line. Output files have mode 0600 by default, because
 // they may contain database rows.
 
-import { existsSync, readFileSync, realpathSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
-import { buffer } from "node:stream/consumers";
+import {
+  createReadStream,
+  existsSync,
+  realpathSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
+import { BoundedBuffer, decodeText, readTextFile } from "ovsdb-client-ts/internal";
 import { CommandError } from "#commands/shared/index";
 import { describeErrno } from "#core/util/system-error";
 
-/** Reads a file. @throws CommandError */
-export function readInputFile(file: string): Buffer {
+/** The file name that stands for standard input or standard output. */
+export const STANDARD_STREAM = "-";
+
+/** Reads a text file. @throws CommandError */
+export function readInputFile(file: string, maxBytes: number): string {
   try {
-    return readFileSync(file);
+    return readTextFile(file, maxBytes);
   } catch (error) {
     throw createReadError(file, error);
   }
 }
 
-/** Reads standard input without blocking, so that signal handlers can run meanwhile. @throws CommandError */
-export function readStandardInput(): Promise<Buffer> {
-  return buffer(process.stdin).catch((error: unknown) => {
-    throw createReadError("standard input", error);
-  });
+let hasReadStandardInput = false;
+
+/**
+ * Reads a file, or standard input for "-". It does not block, so that signal handlers can run meanwhile.
+ *
+ * @param inspect receives each chunk, and can throw a `CommandError` to end the read
+ * @throws CommandError
+ */
+export async function readInputBytes(
+  file: string,
+  maxBytes: number,
+  inspect?: (chunk: Buffer) => void,
+): Promise<Buffer> {
+  if (file === STANDARD_STREAM && hasReadStandardInput)
+    throw new CommandError("standard input can be read only once", {
+      hints: ["pass a file instead of one -"],
+    });
+  hasReadStandardInput ||= file === STANDARD_STREAM;
+  const bytes = new BoundedBuffer(maxBytes);
+  try {
+    for await (const chunk of file === STANDARD_STREAM ? process.stdin : createReadStream(file)) {
+      inspect?.(chunk);
+      bytes.push(chunk);
+    }
+    return bytes.take();
+  } catch (error) {
+    throw error instanceof CommandError ? error : createReadError(file, error);
+  }
 }
 
-export function createReadError(source: string, error: unknown): CommandError {
-  return new CommandError(`${source}: could not be read (${describeErrno(error)})`);
+/** Like `readInputBytes`, but returns text. */
+export async function readInputText(file: string, maxBytes: number): Promise<string> {
+  const bytes = await readInputBytes(file, maxBytes);
+  try {
+    return decodeText(bytes);
+  } catch (error) {
+    throw createReadError(file, error);
+  }
+}
+
+/** Returns the name of an input file for messages. */
+export function nameInputFile(file: string): string {
+  return file === STANDARD_STREAM ? "standard input" : file;
+}
+
+export function createReadError(file: string, error: unknown): CommandError {
+  return new CommandError(`${nameInputFile(file)}: could not be read (${describeErrno(error)})`);
 }
 
 /** @throws CommandError if the file exists and `overwrite` is false */

@@ -2,8 +2,9 @@
 // has to rewrite the user's config file.
 
 import type { Stats } from "node:fs";
-import { chmodSync, chownSync, mkdirSync, readFileSync, statSync } from "node:fs";
+import { chmodSync, chownSync, mkdirSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { INPUT_LIMITS, readTextFile } from "ovsdb-client-ts/internal";
 import type { DoctorReport, Mute } from "#analysis/doctor/index";
 import { applyMutes, DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { CommandError } from "#commands/shared/index";
@@ -29,7 +30,7 @@ export function getMuteFilePath(config: string | undefined, environment: Environ
 export function readMutes(path: string): Mute[] {
   let text: string;
   try {
-    text = readFileSync(path, "utf8");
+    text = readTextFile(path, INPUT_LIMITS.mutes);
   } catch (error) {
     if (getErrno(error) === "ENOENT") return [];
     throw new CommandError(`${path}: could not be read (${describeErrno(error)})`);

@@ -17,7 +17,7 @@ export function addSourceOptions(command: Command): Command {
   command
     .option(
       "--from <FILE>",
-      "Read a snapshot, OVSDB file or directory (repeatable), or a monitor at an HTTP URL",
+      "Read a snapshot (- for standard input), OVSDB file or directory (repeatable), or a monitor at an HTTP URL",
       collectValues,
     )
     .option("--http-token-file <FILE>", "Send the token in FILE to the monitor")

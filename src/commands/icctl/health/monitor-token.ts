@@ -4,6 +4,7 @@
  * Any local user can listen on the port of a monitor that has stopped. A client therefore sends the token only to an
  * address whose record names a running process.
  */
+
 import { randomBytes } from "node:crypto";
 import {
   closeSync,
@@ -19,6 +20,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { dirname, join } from "node:path";
+import { INPUT_LIMITS, readTextFile } from "ovsdb-client-ts/internal";
 import { CommandError } from "#commands/shared/index";
 import { describeErrno, getErrno } from "#core/util/system-error";
 import { parseToken } from "#daemon/http-token";
@@ -132,7 +134,7 @@ function readRegularFile(file: string) {
   try {
     const stats = fstatSync(descriptor);
     if (!stats.isFile()) throw new Error("it is not a regular file");
-    return { text: readFileSync(descriptor, "utf8"), stats };
+    return { text: readTextFile(descriptor, INPUT_LIMITS.token), stats };
   } finally {
     closeSync(descriptor);
   }

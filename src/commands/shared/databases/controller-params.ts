@@ -1,7 +1,7 @@
 // Reads the databases of this host's controller from the file that ovn-ctl(8) appends to its command line.
 
-import { readFileSync } from "node:fs";
 import type { TlsOptions } from "ovsdb-client-ts";
+import { INPUT_LIMITS, readTextFile } from "ovsdb-client-ts/internal";
 import type { DatabaseEndpoint } from "#core/connection/endpoints";
 import { requireValidRemotes } from "#core/connection/remotes";
 import { resolveTlsPaths, setTlsSetting } from "#core/connection/tls-settings";
@@ -25,7 +25,7 @@ export function findControllerEndpoint(
   if (environment.OVN_IC_SANDBOX !== undefined) return undefined;
   const source = `${getSysconfDirectory(environment)}/ovn/ovn-ic-db-params.conf`;
   try {
-    const { remotes, tls } = parseParams(readFileSync(source, "utf8"), database);
+    const { remotes, tls } = parseParams(readTextFile(source, INPUT_LIMITS.params), database);
     if (remotes === undefined) return undefined;
     requireValidRemotes([remotes]);
     // Resolve relative TLS paths against "/", because that is the working directory of a service.
@@ -51,11 +51,13 @@ export function findControllerEndpoint(
 
 /** Splits the text at white space, as ovn-ctl does. Quotes, variables and commands have no meaning. */
 function parseParams(text: string, database: DatabaseName) {
+  // Unknown words are skipped, so the file would appear to name no database.
+  if (text.includes("\0")) throw new CommandError("contains a NUL character; it must be UTF-8 text");
   const words = text.trim().split(/\s+/);
   const tls: TlsOptions = {};
   let remotes: string | undefined;
   for (const index of words.keys()) {
-    const { spec, value } = readFirstOption(words.slice(index)) ?? {};
+    const { spec, value } = readFirstOption(words.slice(index, index + 2)) ?? {};
     if (spec === undefined) continue;
     if (!("database" in spec)) setTlsSetting(tls, spec.name, value ?? "");
     else if (spec.database === database) remotes = value ?? "";

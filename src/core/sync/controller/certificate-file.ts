@@ -1,11 +1,12 @@
 /** Tracks the validity period of the controller's certificate, whose file can be replaced at any time. */
+
 import { X509Certificate } from "node:crypto";
-import { readFileSync } from "node:fs";
+import { readPemFile } from "ovsdb-client-ts/internal";
 
 /** The first certificate in a PEM file, as of the last call to {@link reload}. */
 export class CertificateFile {
   readonly #path: string;
-  #text = "";
+  #pem: Buffer | undefined;
   #validity: Record<"from" | "until", Date> | null = null;
 
   constructor(path: string) {
@@ -20,10 +21,10 @@ export class CertificateFile {
   /** Reads the file. An unreadable or invalid file is ignored. */
   reload(): void {
     try {
-      const text = readFileSync(this.#path, "utf8");
-      if (text === this.#text) return;
-      this.#text = text;
-      const { validFrom, validTo } = new X509Certificate(text);
+      const pem = readPemFile(this.#path);
+      if (this.#pem?.equals(pem)) return;
+      this.#pem = pem;
+      const { validFrom, validTo } = new X509Certificate(pem);
       const [from, until] = [new Date(validFrom), new Date(validTo)];
       if (!Number.isNaN(from.getTime() + until.getTime())) this.#validity = { from, until };
     } catch {

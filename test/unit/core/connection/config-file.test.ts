@@ -96,7 +96,7 @@ test.each([
 
 test.each([
   ["ssl-check-name = true", { checkName: true }],
-  ["ssl-check-name = false", {}],
+  ["ssl-check-name = false", { checkName: false }],
   ['ssl-server-name = "db"', { serverName: "db" }],
   ['certificate = "none"', { certificate: expect.stringMatching(/etc\/none$/) }],
   ['ca-cert = "ca.pem"', { caCert: expect.stringMatching(/etc\/ca.pem$/) }],
@@ -134,4 +134,24 @@ test("a file behind an absolute link is trusted, but a loop of links and a missi
   expect(findUntrustedAccess(at("absolute/config.toml"))).toBeNull();
   expect(findUntrustedAccess(at("loop"))).toBe(`${at("loop")} has too many levels of symbolic links`);
   expect(findUntrustedAccess(at("missing"))).toContain(`${at("missing")} cannot be checked`);
+});
+
+test("ssl-check-name = false in a table overrides [tls]", () => {
+  const text =
+    'tls.ssl-check-name = true\nic = { nb = "tcp:a:1", tls.ssl-check-name = false }\nzones.a.nb = "tcp:b:1"';
+  const { icNb, zones } = writeLinkedConfig(text).load();
+  expect([icNb?.tls?.checkName, zones.get("a")?.nb?.tls?.checkName]).toEqual([false, true]);
+});
+
+test.each([
+  'tls.ssl-check-name = "false"',
+  "tls.ssl-check-name = 0",
+  "tls.ca-cert = false",
+  "tls.ssl-protocols = 1.2",
+  "ic.nb = true",
+  "ic.nb = 2027-01-01",
+  "ic.tls = false",
+  "zones.a = []",
+])("a value of the wrong type is refused: %s", (text) => {
+  expect(writeLinkedConfig(text).load).toThrow(expect.objectContaining({ code: "invalid-config" }));
 });

@@ -3,7 +3,7 @@
  * before it sends the next line.
  */
 import { createReadStream } from "node:fs";
-import type { Readable } from "node:stream";
+import { BoundedBuffer, decodeText, INPUT_LIMITS, InputError } from "ovsdb-client-ts/internal";
 import { CommandError } from "#commands/shared/index";
 import { describeErrno } from "#core/util/system-error";
 
@@ -18,43 +18,48 @@ export function formatInputName(file: string): string {
   return file === "-" ? "<stdin>" : file;
 }
 
-/**
- * Reads the lines of a file. If the file name is "-", reads stdin.
- *
- * @throws CommandError if the input cannot be read.
- * @example for await (const { number, text } of readLines("-")) console.log(number, text);
- */
-export async function* readLines(file: string): AsyncGenerator<InputLine, void, void> {
-  try {
-    yield* splitLines(file === "-" ? process.stdin : createReadStream(file));
-  } catch (error) {
-    if (!(error instanceof Error) || !("syscall" in error)) throw error;
-    throw new CommandError(`${formatInputName(file)}: could not be read (${describeErrno(error)})`, {
-      cause: error,
-    });
-  }
-}
-
 const NEWLINE = 0x0a;
 
-/** Splits input at LF or CRLF. */
-async function* splitLines(input: Readable): AsyncGenerator<InputLine, void, void> {
+/**
+ * Reads the lines of a file, which end with LF or CRLF. If the file name is "-", reads stdin.
+ *
+ * @param isTransaction reads the whole input first, because a single transaction must fit into memory
+ * @throws CommandError if the input cannot be read, is not UTF-8, or exceeds a limit.
+ * @example for await (const { number, text } of readLines("-", false)) console.log(number, text);
+ */
+export async function* readLines(
+  file: string,
+  isTransaction: boolean,
+): AsyncGenerator<InputLine, void, void> {
   let number = 0;
-  let partialLine: Buffer[] = [];
-  const finish = (end: Buffer): InputLine => {
-    number += 1;
-    const text = Buffer.concat([...partialLine, end]).toString("utf8");
-    partialLine = [];
-    return { number, text: text.endsWith("\r") ? text.slice(0, -1) : text };
-  };
-  for await (const chunk of input) {
-    if (!Buffer.isBuffer(chunk)) throw new TypeError("expected a binary input stream");
-    let at = 0;
-    for (let end = chunk.indexOf(NEWLINE); end !== -1; end = chunk.indexOf(NEWLINE, at)) {
-      yield finish(chunk.subarray(at, end));
-      at = end + 1;
+  const line = new BoundedBuffer(INPUT_LIMITS.batchLine);
+  const takeLine = (): InputLine => ({ text: decodeText(line.take()).replace(/\r$/, ""), number: number++ });
+  try {
+    const input: AsyncIterable<Buffer> = file === "-" ? process.stdin : createReadStream(file);
+    const chunks = isTransaction ? [await readWhole(input)] : input;
+    number = 1;
+    for await (const chunk of chunks) {
+      let at = 0;
+      for (let end = chunk.indexOf(NEWLINE); end !== -1; end = chunk.indexOf(NEWLINE, at)) {
+        line.push(chunk.subarray(at, end));
+        yield takeLine();
+        at = end + 1;
+      }
+      line.push(chunk.subarray(at));
     }
-    if (at < chunk.length) partialLine.push(chunk.subarray(at));
+    if (line.size > 0) yield takeLine();
+  } catch (cause) {
+    if (!(cause instanceof InputError || (cause instanceof Error && "syscall" in cause))) throw cause;
+    const where = formatInputName(file) + (cause instanceof InputError && number > 0 ? `:${number}` : "");
+    throw new BatchInputError(`${where}: could not be read (${describeErrno(cause)})`, { cause });
   }
-  if (partialLine.length > 0) yield finish(Buffer.alloc(0));
 }
+
+async function readWhole(input: AsyncIterable<Buffer>): Promise<Buffer> {
+  const bytes = new BoundedBuffer(INPUT_LIMITS.transaction);
+  for await (const chunk of input) bytes.push(chunk);
+  return bytes.take();
+}
+
+/** An error whose message already names the input. */
+export class BatchInputError extends CommandError {}

@@ -1,10 +1,11 @@
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { isMap, isNode, isScalar, LineCounter, parseDocument, visit } from "yaml";
-import { createReadError, readInputFile, readStandardInput } from "#commands/icctl/files/files";
+import { INPUT_LIMITS } from "ovsdb-client-ts/internal";
+import { createReadError, nameInputFile, readInputText, STANDARD_STREAM } from "#commands/icctl/files/files";
 import { CommandError } from "#commands/shared/index";
-import { getManifestName, MAP_COLUMNS } from "#operations/manifest/manifest";
+import { getManifestName } from "#operations/manifest/manifest";
 import { parseManifest } from "#operations/manifest/parse-manifest";
+import { parseYamlDocuments } from "./yaml-documents.ts";
 
 /**
  * Reads files and directories, and returns the manifests with the options that depend on their source.
@@ -18,7 +19,9 @@ export async function readManifests(paths: readonly string[], isDeletion = false
     throw new CommandError(`${directory}: --delete does not accept a directory`, {
       hints: ["name the file of each manifest to delete"],
     });
-  const sources = await Promise.all(files.map(readManifest));
+  const sources: Awaited<ReturnType<typeof readManifestFile>> = [];
+  // A directory can have more files than the process can open at once.
+  for (const file of files) for (const source of await readManifestFile(file)) sources.push(source);
   return {
     manifests: sources.map(({ manifest }) => manifest),
     reportOtherOwners: directory !== undefined,
@@ -32,8 +35,8 @@ export async function readManifests(paths: readonly string[], isDeletion = false
 function listManifestFiles(path: string): string[] {
   let names: string[];
   try {
-    if (path === "-" || !statSync(path).isDirectory()) return [path];
-    names = readdirSync(path).filter((name) => /^[^.].*\.(ya?ml|json)$/.test(name));
+    if (path === STANDARD_STREAM || !statSync(path).isDirectory()) return [path];
+    names = readdirSync(path).filter((name) => /^[^.].*\.(ya?ml|json)$/i.test(name));
   } catch (error) {
     throw createReadError(path, error);
   }
@@ -42,52 +45,14 @@ function listManifestFiles(path: string): string[] {
 }
 
 /**
- * Reads and validates a YAML or JSON manifest.
+ * Reads and validates the manifests of a YAML or JSON file, one for each document.
  *
  * @param file a path, or "-" for stdin
  * @throws ProblemError with the line and column of each error
  */
-async function readManifest(file: string) {
-  const bytes = file === "-" ? await readStandardInput() : readInputFile(file);
-  const lines = new LineCounter();
-  const document = parseDocument(bytes.toString("utf8"), {
-    lineCounter: lines,
-    prettyErrors: false,
-    stringKeys: true,
-  });
-  const at = (offset: number) => {
-    const { line, col } = lines.linePos(offset);
-    return `${file}:${line}:${col}`;
-  };
-  const [error] = document.errors;
-  if (error !== undefined) throw new CommandError(`${at(error.pos[0])}: ${error.message}`);
-  // YAML parses 010 as 10 and 1.10 as 1.1. Keep the original text, because such values may be names or tags.
-  visit(document, {
-    Scalar(_key, node) {
-      if (typeof node.value === "number" && String(node.value) !== node.source) node.value = node.source;
-    },
-    // YAML parses a missing value as null, so an unset variable in a template would remove a filter. In `{key: A,B}`,
-    // B is such a key too.
-    Pair(_key, { key: column, value: map }) {
-      if (!MAP_COLUMNS.includes(String(column)) || !isMap(map)) return;
-      const key = map.items.find(({ value }) => isMissing(value))?.key;
-      if (isScalar(key))
-        throw new CommandError(
-          `${at(key.range?.[0] ?? 0)}: key "${key}" has no value; write a list as [A, B], or use null to unset the key`,
-        );
-    },
-  });
-  const locate = (path: readonly string[]): string => {
-    if (path.length === 0) return at(0);
-    const parent = document.getIn(path.slice(0, -1), true);
-    const keys = isMap(parent) ? parent.items.map(({ key }) => key) : [];
-    const node = keys.find((key) => isScalar(key) && key.value === path.at(-1)) ?? document.getIn(path, true);
-    return isNode(node) && node.range ? at(node.range[0]) : locate(path.slice(0, -1));
-  };
-  return { manifest: parseManifest(document.toJS(), locate), locate };
-}
-
-/** Distinguishes a value that was not written from an explicit `null`. */
-function isMissing(node: unknown): boolean {
-  return node === null || (isScalar(node) && node.value === null && node.source === "");
+async function readManifestFile(file: string) {
+  const documents = parseYamlDocuments(await readInputText(file, INPUT_LIMITS.manifest), file);
+  // A template that has failed can leave an empty file.
+  if (documents.length === 0) throw new CommandError(`${nameInputFile(file)}: contains no manifest`);
+  return documents.map(({ value, locate }) => ({ manifest: parseManifest(value, locate), locate }));
 }

@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { Command, InvalidArgumentError } from "commander";
+import { INPUT_LIMITS } from "ovsdb-client-ts/internal";
 import type { QueryOptions, WriteOptions } from "#commands/icctl/change/options";
 import { addConfirmOptions, addQueryOptions } from "#commands/icctl/change/options";
 import { readInputFile, writeFileAtomically } from "#commands/icctl/files/files";
@@ -70,7 +71,7 @@ function runEnable(options: EnableOptions): Promise<number> {
   const { icNbListen, icSbListen, schemaDir } = options;
   const schemas: SchemaStore = {
     locate: (name) => resolve(schemaDir, name),
-    read: (path) => (existsSync(path) ? readInputFile(path).toString() : null),
+    read: (path) => (existsSync(path) ? readInputFile(path, INPUT_LIMITS.schema) : null),
     write: (path, text) => writeFileAtomically(path, text, SCHEMA_FILE_MODE),
   };
   return reportRbacChange("rbac enable", options, async (run) =>
@@ -92,6 +93,6 @@ async function runStatus(options: QueryOptions): Promise<number> {
 }
 
 async function runSchema(file: string): Promise<number> {
-  writeEscaped(1, extendSchemaFile(readInputFile(file).toString(), file));
+  writeEscaped(1, extendSchemaFile(readInputFile(file, INPUT_LIMITS.schema), file));
   return EXIT_STATUS.ok;
 }

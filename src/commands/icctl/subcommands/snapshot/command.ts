@@ -3,15 +3,19 @@ import { Command, Option } from "commander";
 import { addDeploymentOptions } from "#commands/icctl/databases/read-deployment";
 import type { SaveSnapshotOptions } from "#commands/icctl/databases/save-snapshot";
 import { flattenDumps, saveSnapshot } from "#commands/icctl/databases/save-snapshot";
-import { createSnapshotFileError, listFileTimes, readOvsdbFiles } from "#commands/icctl/files/dump-files";
-import { readInputFile } from "#commands/icctl/files/files";
+import {
+  createSnapshotFileError,
+  isDatabaseArgument,
+  listFileTimes,
+  readOvsdbFiles,
+  readSnapshotBytes,
+} from "#commands/icctl/files/dump-files";
 import { formatTextTable } from "#commands/shared/format/table";
 import { CommandError, writeEscaped } from "#commands/shared/index";
 import { EXIT_STATUS, print, printJson, runSubcommand } from "#commands/shared/output";
 import { DATABASE_LABELS } from "#core/model/index";
 import { createUnknownNameError } from "#core/util/known-names";
 import { toPrintable, toPrintableJson } from "#core/util/printable";
-import { isDatabasePath } from "#deployment/reader/index";
 import type { DumpResult } from "#deployment/state/database-dump";
 import { isDatabaseDump } from "#deployment/state/database-dump";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
@@ -31,7 +35,7 @@ interface ShowOptions {
 export function snapshotCommand(): Command {
   const saving = new Command("save")
     .description("Save all databases to a file")
-    .argument("<FILE>", "File to write")
+    .argument("<FILE>", "File to write, or - for standard output")
     .option("--overwrite", "Replace an existing file");
   const print = new Command("show")
     .description("Show the contents of a snapshot")
@@ -61,9 +65,9 @@ interface ShownContents extends Omit<Snapshot, "timestamp"> {
 }
 
 async function readContents(file: string): Promise<ShownContents> {
-  if (await isDatabasePath(file))
+  if (await isDatabaseArgument(file))
     return { dumps: await readOvsdbFiles([file]), reports: new Map(), timestamp: null, sha256: null };
-  const bytes = readInputFile(file);
+  const bytes = await readSnapshotBytes(file);
   const snapshot = await readSnapshot(bytes).catch((error: unknown) => {
     throw error instanceof SnapshotError ? createSnapshotFileError(file, error) : error;
   });

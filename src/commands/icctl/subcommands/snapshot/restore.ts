@@ -2,7 +2,7 @@ import { Command } from "commander";
 import type { WriteOptions } from "#commands/icctl/change/options";
 import { addLiveWriteOptions } from "#commands/icctl/change/options";
 import { runInSession } from "#commands/icctl/change/run-change";
-import { readSnapshotFile } from "#commands/icctl/files/dump-files";
+import { isDatabaseArgument, readSnapshotFile } from "#commands/icctl/files/dump-files";
 import { CommandError } from "#commands/shared/index";
 import { collectNames } from "#commands/shared/names";
 import { runSubcommand } from "#commands/shared/output";
@@ -10,7 +10,6 @@ import { IC_DATABASES } from "#core/model/index";
 import { SOCKET_OWNER_HINT } from "#core/util/connection-failures";
 import { getDefaultSocket } from "#core/util/default-remotes";
 import { ProblemError } from "#core/util/problem";
-import { isDatabasePath } from "#deployment/reader/index";
 import { prepareRestore, restoreSnapshot } from "#operations/snapshot/restore-snapshot";
 
 interface RestoreCommandOptions extends WriteOptions {
@@ -31,7 +30,7 @@ export function restoreCommand(): Command {
 
 async function runRestore(file: string, options: RestoreCommandOptions): Promise<number> {
   const { table: only, except } = options;
-  if (await isDatabasePath(file))
+  if (await isDatabaseArgument(file))
     throw new CommandError(`cannot restore ${file}: it is an OVSDB file or a directory, not a snapshot`, {
       hints: [
         "restore a backup with ovsdb-client restore REMOTE <FILE",
