@@ -28,6 +28,11 @@ export function groupTenantsByMatch(
     domain.tenants === undefined && domain.transitSwitches.some((name) => isHub(deployment, name))
       ? new Set(domain.routers.flatMap(({ zone, uuid }) => findPart({ kind: "router", zone, uuid }) ?? []))
       : [domain];
+  // A hub has the routes of all of its tenants.
+  const omitHubs = (part: RoutingDomain) =>
+    part.tenants === undefined && part.transitSwitches.some((name) => isHub(deployment, name))
+      ? { ...part, transitSwitches: part.transitSwitches.filter((name) => !isHub(deployment, name)) }
+      : part;
   const isSelected = ({ routers }: RoutingDomain) =>
     router === null || routers.some(({ zone, name }) => zone === router.zone && name === router.router);
   const domains = router?.router
@@ -39,7 +44,10 @@ export function groupTenantsByMatch(
   const matches = new Map<string, Set<RoutingDomain>>();
   for (const domain of domains)
     for (const part of [...listParts(domain)].filter(isSelected)) {
-      const network = resolveQueryNetwork(createLazyNetworks(getDomainRows(deployment, [part])), address);
+      const network = resolveQueryNetwork(
+        createLazyNetworks(getDomainRows(deployment, [omitHubs(part)])),
+        address,
+      );
       const prefix = parsePrefix(network ?? "");
       if (network !== null && prefix !== null && !isDefaultRoute(prefix))
         getOrCreate(matches, network, () => new Set()).add(domain);

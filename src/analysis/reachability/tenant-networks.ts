@@ -8,7 +8,7 @@ import { groupByKeys } from "#core/util/group-by";
 import { compareNatural } from "#core/util/natural-order";
 import { getDomainRows } from "#deployment/domains/domain-rows";
 import { findRouteTenant, formatTenant } from "#deployment/domains/tag-tenants";
-import { listNearestTransits, listTransits, preferPrivate } from "#deployment/domains/tenant-transits";
+import { isHub, listNearestTransits, listTransits, preferPrivate } from "#deployment/domains/tenant-transits";
 import { findZoneByUuid } from "#deployment/ports/resolved-ports";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { withMemoization } from "#deployment/state/deployment-state";
@@ -29,6 +29,8 @@ export interface TenantNetwork extends PathNetwork {
   readonly transits: readonly string[];
   /** SWITCH/TAG for each tenant by tag. Otherwise the `transits`, without the shared ones if there are others. */
   readonly tenants: readonly string[];
+  /** Set if `tenants` has only shared switches. The other networks on those can belong to other tenants. */
+  readonly isOnlyOnHub?: true;
 }
 
 /** Lists the networks of all interconnected routers, sorted by zone, router and prefix. Traces no packet. */
@@ -79,6 +81,8 @@ function describeNetwork(network: NetworkState): TenantNetwork {
     ...(port && { routerPort: port.name }),
     transits,
     tenants: [...new Set(tenants)],
+    ...(tenants.length > 0 &&
+      tenants.every((name) => isHub(domain.deployment, name)) && { isOnlyOnHub: true }),
   };
 }
 

@@ -44,7 +44,7 @@ import { summarizeZone } from "./zone-summary.ts";
 /**
  * Builds the topology of a deployment. `report` must come from `runChecks` on the same deployment state.
  *
- * @param zones restricts the topology to the transit datapaths on which these zones have a port
+ * @param zones restricts the topology to the tenants that have a port in these zones
  */
 export function buildTopology(
   deployment: DeploymentState,
@@ -63,7 +63,7 @@ export function assembleTopology(
   selectedZones: readonly string[] = [],
 ): Topology {
   const selected = selectZoneResults(deployment, wholeReport, allPaths, selectedZones);
-  const { report, paths, hasTransit } = selected;
+  const { report, paths, hasTenant, hasPort } = selected;
   const status = deriveSelectedStatus(deployment, selected);
   const selection = describeSelection(deployment, selectedZones);
   const unchecked = new Set(
@@ -77,9 +77,11 @@ export function assembleTopology(
     listTenantFaults(status).map(({ kind, name, state, text }) => [`${kind} ${name}`, { state, text }]),
   );
   const tenants = buildTenants(deployment, status, paths);
-  const transits = buildTransits(deployment, findingIndex)
-    .filter(({ name }) => hasTransit(name))
-    .map((transit) => {
+  const allTransits = buildTransits(deployment, findingIndex);
+  const transits = allTransits
+    .filter(({ name }) => hasTenant(name))
+    .map((whole) => {
+      const transit = { ...whole, ports: whole.ports.filter(({ name }) => hasPort(whole.name, name)) };
       const fault = faults.get(`transit-${transit.kind} ${transit.name}`);
       return fault === undefined ? transit : { ...transit, fault };
     });
@@ -90,7 +92,7 @@ export function assembleTopology(
     ...buildZone(deployment, zone, findingIndex),
     ...summarizeZone(status, zone, transits, causes),
   }));
-  const { routes, ruleChains } = buildTransitRoutes(deployment, transits, hasTransit);
+  const { routes, ruleChains } = buildTransitRoutes(deployment, allTransits, hasPort);
   const tenantNames = new Set(tenants.map(({ name }) => name));
   const networks = listTenantNetworks(deployment).filter(
     (network) => selection === null || network.tenants.some((name) => tenantNames.has(name)),
@@ -120,7 +122,7 @@ export function assembleTopology(
 
 function deriveSelectedStatus(
   deployment: DeploymentState,
-  { report, hasZone, hasTransit }: SelectedResults,
+  { report, hasZone, hasTenant }: SelectedResults,
 ): DeploymentStatus {
   const status = deriveStatus(deployment, report);
   const isNarrowed = getTenantSelection(deployment) !== null;
@@ -128,7 +130,7 @@ function deriveSelectedStatus(
   return {
     ...status,
     zones: status.zones.filter(({ zone }) => hasZone(zone)),
-    transits: transits.filter(({ name, transit }) => hasTransit(transit ?? name)),
+    transits: transits.filter(({ name, transit, tag }) => hasTenant(transit ?? name, tag)),
     unavailable: status.unavailable.filter(({ zone }) => zone === null || hasZone(zone)),
   };
 }

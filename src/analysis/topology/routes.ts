@@ -21,38 +21,40 @@ export interface TopologyRoutes {
   readonly ruleChains: readonly RuleChain[];
 }
 
-/** @param isShown selects the routes by the name of their transit switch */
+/** @param isShown selects the ports that advertise or learn; the port is null for a router without one */
 export function buildTransitRoutes(
   deployment: DeploymentState,
   transits: readonly TransitDatapath[],
-  isShown: (transitSwitch: string) => boolean,
+  isShown: (transitSwitch: string, port: string | null) => boolean,
 ): TopologyRoutes {
   const ruleChains = new RuleChainTable();
   const ports = new PortFinder(transits);
   const routes = withMemoization(deployment, () => {
     const found: TransitRoute[] = [];
     for (const { advertisement, transitSwitch, route, learnResults } of listRoutePropagations(deployment)) {
-      if (!isShown(transitSwitch)) continue;
       const { prefix, origin, zone, router, checks, isAggregate, suppressedBy } = advertisement;
       const { source } = advertisement;
       const routerId = source.table === "Logical_Router" ? source.uuid : ROUTE_ROUTER_KEY.get(route);
+      const port =
+        (route && findAdvertisingPort(deployment.ic, route)?.logical_port) ??
+        ports.findRouterPort(transitSwitch, zone, router) ??
+        (routerId === undefined ? null : ports.findRouterPort(transitSwitch, zone, routerId));
+      if (!isShown(transitSwitch, port)) continue;
       found.push({
         prefix,
         origin,
         zone,
         router: router ?? ROUTE_ROUTER_KEY.get(route) ?? null,
         transitSwitch,
-        port:
-          (route && findAdvertisingPort(deployment.ic, route)?.logical_port) ??
-          ports.findRouterPort(transitSwitch, zone, router) ??
-          (routerId === undefined ? null : ports.findRouterPort(transitSwitch, zone, routerId)),
+        port,
         state: getRouteState(advertisement),
         ...(isAggregate === undefined ? {} : { isAggregate }),
         ...(suppressedBy === undefined ? {} : { suppressedBy }),
         ruleChain: deployment.loadedZones.has(zone) ? ruleChains.intern(checks) : null,
-        outcomes: groupLearnOutcomes(learnResults, ruleChains, (learnResult) =>
-          ports.findLearningPort(transitSwitch, learnResult),
-        ),
+        outcomes: groupLearnOutcomes(learnResults, ruleChains, (learnResult) => {
+          const learner = ports.findLearningPort(transitSwitch, learnResult);
+          return learner !== undefined && isShown(transitSwitch, learner) ? learner : undefined;
+        }),
       });
     }
     return found;

@@ -1,5 +1,8 @@
-/** Restricts the results of an analysis to the transit datapaths on which some zones have a port. */
+/** Restricts the results of an analysis to the tenants that have a port in some zones. */
 
+import type { TagTenant } from "#deployment/domains/tag-tenants";
+import { findTagTenants, formatTenant, listRelatedTenants } from "#deployment/domains/tag-tenants";
+import { listRouterTenants } from "#deployment/domains/tenant-domains";
 import { resolveRegisteredPort } from "#deployment/ports/resolved-ports";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { DoctorReport } from "../doctor/index.ts";
@@ -14,46 +17,74 @@ export interface SelectedResults {
   readonly report: DoctorReport;
   readonly paths: readonly PathGroup[];
   hasZone(name: string): boolean;
-  /** @param name a transit switch or a transit router */
-  hasTransit(name: string): boolean;
+  /** @param tag a tenant by tag of the transit switch or transit router; without it, any of its tenants */
+  hasTenant(transit: string, tag?: string | null): boolean;
+  /** @param port null for a router without a port on the transit switch */
+  hasPort(transit: string, port: string | null): boolean;
 }
 
-/** Keeps `zones`, their transit datapaths and the other zones on those. Keeps everything if `zones` is empty. */
+/** Keeps `zones`, their tenants and the other zones of those. Keeps everything if `zones` is empty. */
 export function selectZoneResults(
   deployment: DeploymentState,
   report: DoctorReport,
   allPaths: readonly PathGroup[],
   zones: readonly string[],
 ): SelectedResults {
-  if (zones.length === 0) return { report, paths: allPaths, hasZone: () => true, hasTransit: () => true };
+  const always = () => true;
+  if (zones.length === 0)
+    return { report, paths: allPaths, hasZone: always, hasTenant: always, hasPort: always };
   const isSelected = (zone: string) => zones.includes(zone);
   const attributed = attributeFindings(deployment, report.findings);
+  // IC-SB no longer has a port that a zone has lost.
+  const ownFindings = attributed.filter(({ finding }) => listFindingZones(finding).some(isSelected));
   const ports = [...deployment.ic.icSb.Port_Binding]
     .map((binding) => resolveRegisteredPort(deployment, binding))
-    .map(({ transit, zone }) => ({ transit, zone: zone?.name ?? "" }));
+    .map(({ name, transit, zone }) => ({ name, transit, zone: zone?.name ?? "" }));
   const transits = new Set([
     ...ports.flatMap(({ transit, zone }) => (isSelected(zone) ? transit : [])),
-    // IC-SB no longer has a port that a zone has lost.
-    ...attributed.flatMap((own) => (listFindingZones(own.finding).some(isSelected) ? own.transits : [])),
+    ...ownFindings.flatMap((own) => own.transits),
   ]);
-  const hasTransit = (name: string) => transits.has(name);
-  const paths = allPaths.filter((group) => group.transits.some(hasTransit));
+  const ownTagged = [...transits]
+    .flatMap((transit) => [...(findTagTenants(deployment, transit)?.ports.values() ?? [])])
+    .filter(({ zone }) => isSelected(zone));
+  const tagged = new Set(
+    [
+      ...ownTagged.flatMap((port) => [port, ...listRelatedTenants(deployment, port)]),
+      ...ownFindings.flatMap(({ tenants }) => tenants),
+    ].map(formatTenant),
+  );
+  const hasTenant = (transit: string, tag?: string | null) =>
+    transits.has(transit) && (tag === undefined || tagged.has(formatTenant({ transit, tag })));
+  const hasPort = (transit: string, port: string | null) =>
+    hasTenant(transit, findTagTenants(deployment, transit)?.ports.get(port ?? "")?.tag);
+  /** Checks whether a row or a router is shown, given its tenants by tag. */
+  const isShown = (names: readonly string[], tenants: readonly TagTenant[]) =>
+    names.some((name) => {
+      const own = tenants.filter(({ transit }) => transit === name);
+      return own.length === 0 ? hasTenant(name) : own.some(({ tag }) => hasTenant(name, tag));
+    });
+
+  const paths = allPaths.filter((group) =>
+    [group.sources[0], group.destinations[0]].every((end) =>
+      isShown(group.transits, end?.router ? listRouterTenants(deployment, end.zone, end.router) : []),
+    ),
+  );
   const shownZones = new Set([
     ...zones,
-    ...ports.flatMap(({ transit, zone }) => (hasTransit(transit) ? zone : [])),
-    ...attributed.flatMap((own) => (own.transits.some(hasTransit) ? listFindingZones(own.finding) : [])),
+    ...ports.flatMap(({ name, transit, zone }) => (hasPort(transit, name) ? zone : [])),
+    ...attributed.flatMap((own) => (isShown(own.transits, own.tenants) ? listFindingZones(own.finding) : [])),
     ...paths.flatMap(listEndZones),
   ]);
   const hasZone = (name: string | null) => name === null || shownZones.has(name);
   const findings = attributed
-    .filter(({ finding, transits, isTenantFault }) => {
-      if (transits.length > 0) return transits.some(hasTransit);
+    .filter(({ finding, transits, tenants, isTenantFault }) => {
+      if (transits.length > 0) return isShown(transits, tenants);
       return isTenantFault && finding.zone !== null ? isSelected(finding.zone) : hasZone(finding.zone);
     })
     .map(({ finding }) => finding);
   const skipped = report.skipped.filter(
-    ({ zone, transit }) => hasZone(zone) && (transit === undefined || hasTransit(transit)),
+    ({ zone, transit, tag }) => hasZone(zone) && (transit === undefined || hasTenant(transit, tag)),
   );
   const counts = report.paths && countByVerdict(paths);
-  return { report: { ...report, findings, skipped, paths: counts }, paths, hasZone, hasTransit };
+  return { report: { ...report, findings, skipped, paths: counts }, paths, hasZone, hasTenant, hasPort };
 }

@@ -57,15 +57,21 @@ export class NetworkIndex {
   /**
    * Finds the most specific networks of each tenant that contain a prefix, sorted by tenant. An address on a
    * stretched switch does not hide its subnet, because it has only the layer 2 paths.
+   *
+   * @param zone restricts the search to one zone
    */
-  findLongestMatches(prefix: Prefix): TenantNetwork[] {
-    const covering = this.listCovering(prefix);
-    const byTenant = groupByKeys(covering, ({ kind, tenants }) => (kind === "host" ? [] : tenants));
+  findLongestMatches(prefix: Prefix, zone?: string): TenantNetwork[] {
+    const covering = this.listCovering(prefix).filter(
+      (network) => zone === undefined || network.zone === zone,
+    );
+    const listKeys = (network: TenantNetwork) =>
+      network.isOnlyOnHub ? [getEndKey(network, "")] : network.tenants;
+    const byTenant = groupByKeys(covering, (network) => (network.kind === "host" ? [] : listKeys(network)));
     return covering
       .filter(
         (network) =>
           network.kind === "host" ||
-          network.tenants.some((name) => byTenant.get(name)?.[0]?.prefix === network.prefix),
+          listKeys(network).some((key) => byTenant.get(key)?.[0]?.prefix === network.prefix),
       )
       .sort(compareTenants);
   }

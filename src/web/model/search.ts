@@ -77,7 +77,9 @@ export class TopologySearch {
     const exact = entries.filter(
       ({ name, addresses, network }) => network === undefined && (name === text || addresses?.includes(text)),
     );
-    const covering = networks.findLongestMatches(prefix).map((network) => createNetworkEntry(network, host));
+    const covering = networks
+      .findLongestMatches(prefix, zone)
+      .map((network) => createNetworkEntry(network, host));
     return this.#sort([
       ...exact.map((entry) => ({ entry, rank: EXACT_RANK })),
       ...covering.map((entry) => ({ entry, rank: EXACT_RANK + 1 })),

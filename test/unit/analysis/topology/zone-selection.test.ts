@@ -5,7 +5,7 @@ import { buildTopology } from "#analysis/topology/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 import { addNetwork, addTenant, buildTenantFixture, getTenantNames } from "../doctor/tenant-fixture.ts";
-import { convergeFixture } from "../reachability/hub-fixture.ts";
+import { buildHubFixture, convergeFixture } from "../reachability/hub-fixture.ts";
 
 const build = (deployment: DeploymentState, ...zones: string[]) =>
   buildTopology(deployment, diagnoseDeployment(deployment), zones);
@@ -51,4 +51,22 @@ test("the headline of a zone names the zone with a tenant's fault, although the 
   const { causes, zones } = build(new DeploymentState(fixture.dumps));
   expect(causes).toMatchObject([{ zones: ["az2"], affectedZones: [] }]);
   expect(zones.find(({ name }) => name === "az1")?.text).toContain("az2");
+});
+
+test("a selected zone has only its own tenants by tag, and not the fault of another", async () => {
+  const createRouter = (tag: string, network: string, isDisabled = false) => ({
+    networks: [network],
+    isDisabled,
+    transitOptions: { "ic-route-tag": tag, "ic-route-learn-tag-rules": `allow:${tag}` },
+  });
+  const fixture = buildHubFixture({
+    1: [createRouter("red", "10.1.1.1/24")],
+    2: [createRouter("red", "10.1.2.1/24"), createRouter("blue", "10.2.2.1/24", true)],
+  });
+  const deployment = (await convergeFixture(fixture)).getState();
+  expect(JSON.stringify(build(deployment, "az2"))).toContain("r2-2");
+  const topology = build(deployment, "az1");
+  expect(topology).toMatchObject({ state: "healthy", tenants: [{ name: "ts1" }, { name: "ts1/red" }] });
+  expect(topology.destinations).toHaveLength(2);
+  expect(JSON.stringify(topology)).not.toMatch(/r2-2|blue|10\.2\.2/);
 });

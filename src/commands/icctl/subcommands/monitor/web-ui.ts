@@ -25,8 +25,8 @@ const MAX_OPEN_REQUESTS = 256;
 const RESPONSE_TIMEOUT_MS = 60_000;
 /** How long the topology is kept without a client, so that a browser can subscribe or reconnect without reloading. */
 const IDLE_TIMEOUT_MS = 60_000;
-/** How long the topology is kept current after a subscription. A page subscribes briefly, once per second. */
-const FOLLOW_TIMEOUT_MS = 5000;
+/** How long the topology is kept current after a page or a subscription. A page subscribes briefly, once per second. */
+const FOLLOW_TIMEOUT_MS = 10_000;
 /** The pause after building a topology, as a multiple of the time that it took. */
 const PAUSE_FACTOR = 4;
 /** Limits that pause, because the process may have been suspended during the build. */
@@ -56,7 +56,7 @@ export class WebUi {
   #cached: CachedTopology | null = null;
   #lastBuild = { finishedAt: Number.NEGATIVE_INFINITY, duration: FIRST_BUILD_ESTIMATE_MS };
   #usedAt = 0;
-  #subscribedAt = Number.NEGATIVE_INFINITY;
+  #followedAt = Number.NEGATIVE_INFINITY;
   /** The time of the last analysis whose results `#cached` shows. */
   #confirmedAt: MonitorReport["analyzedAt"] = { monotonic: 0, epoch: 0 };
   /** Set while the build of an outdated topology is postponed. */
@@ -115,9 +115,9 @@ export class WebUi {
     for (const socket of this.#open.keys()) socket.destroy();
   }
 
-  /** Whether each report since the last subscription has updated the topology. */
+  /** Whether each report since the last page or subscription has updated the topology. */
   get #isFollowed(): boolean {
-    return this.#subscribers.size > 0 || performance.now() - this.#subscribedAt < FOLLOW_TIMEOUT_MS;
+    return this.#subscribers.size > 0 || performance.now() - this.#followedAt < FOLLOW_TIMEOUT_MS;
   }
 
   #getConfirmation(): Confirmation {
@@ -146,7 +146,7 @@ export class WebUi {
     } catch (error) {
       // The metrics must survive an error of the web UI. A disconnected page shows all states as unknown.
       this.#subscribers.disconnectAll();
-      this.#subscribedAt = Number.NEGATIVE_INFINITY;
+      this.#followedAt = Number.NEGATIVE_INFINITY;
       for (const [socket, request] of this.#waiting) sendError(socket, request, error);
     }
     this.#waiting.clear();
@@ -172,6 +172,7 @@ export class WebUi {
     const send = (type: string, body: Buffer) =>
       sendResponse(socket, request.method, { status: 200, type, body });
     if (request.path === PATHS.page) {
+      this.#followedAt = performance.now();
       cached.html ??= renderHtml(cached.topology, this.#history.initialEventId).then((text) =>
         Buffer.from(text),
       );
@@ -189,7 +190,7 @@ export class WebUi {
     }
     const since = fields.get("last-event-id") ?? new URLSearchParams(query).get("since") ?? "";
     this.#release(socket);
-    this.#subscribedAt = performance.now();
+    this.#followedAt = performance.now();
     this.#subscribers.add(socket, this.#history.getEventsSince(since, this.#getConfirmation()));
     // Closing the page only half-closes the connection.
     if (socket.readableEnded) socket.destroy();
