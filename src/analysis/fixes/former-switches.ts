@@ -8,6 +8,7 @@ import {
   listDeclaredSubnets,
   listReservations,
   listStaticRoutes,
+  memoizePerPass,
   networkKey,
 } from "#core/model/index";
 import { isOnPortNetwork } from "#core/model/routing/next-hops";
@@ -40,16 +41,18 @@ export function isDisconnectedGatewayPort({ nbIndexes }: ZoneView, port: Logical
  * former row in IC-SB, the reservation of its address, the routes that it has learned, and its name. Returns
  * undefined if there is no link, or if the links lead to several switches.
  */
-export function findFormerSwitch(view: ZoneView, port: LogicalRouterPort): string | undefined {
-  const router = view.nbIndexes.routerByPort.get(port._uuid);
-  if (router === undefined) return undefined;
-  const names = new Set([
-    ...listRecordedSwitches(view, router, port),
-    ...listSwitchesInPortName(view, router, port),
-  ]);
-  const [only, ...others] = [...names].filter((name) => view.icNbIndexes.transitSwitchByName.has(name));
-  return others.length === 0 ? only : undefined;
-}
+export const findFormerSwitch = memoizePerPass(
+  (view: ZoneView, port: LogicalRouterPort): string | undefined => {
+    const router = view.nbIndexes.routerByPort.get(port._uuid);
+    if (router === undefined) return undefined;
+    const names = new Set([
+      ...listRecordedSwitches(view, router, port),
+      ...listSwitchesInPortName(view, router, port),
+    ]);
+    const [only, ...others] = [...names].filter((name) => view.icNbIndexes.transitSwitchByName.has(name));
+    return others.length === 0 ? only : undefined;
+  },
+);
 
 /**
  * Lists the switches whose rows refer to a disconnected port. These rows are deleted with their switch, so unlike the

@@ -1,14 +1,13 @@
 /** Selects the next steps that `status` and the web UI show. */
 
-import { getConnectionErrorCode, isSocketAccessDenied } from "#core/util/connection-failures";
 import { groupByKeys, putDistinctFirst } from "#core/util/group-by";
 import { shellQuote } from "#core/util/printable";
 import type { Fix } from "#core/util/problem";
 import { suggestCommand } from "#core/util/suggested-commands";
 import { formatNameList } from "#core/util/summarize-names";
-import { ABSENT_REASON, isAbsentDatabase } from "#deployment/state/database-dump";
+import { isAbsentDatabase } from "#deployment/state/database-dump";
 import { nameZone } from "#deployment/state/deployment-state";
-import { describeLostSite, LOST_SITE_GUIDE } from "../doctor/assessment/lost-site.ts";
+import { describeLostSite, isSilence, LOST_SITE_GUIDE } from "../doctor/assessment/lost-site.ts";
 import type { PeerContact } from "../doctor/index.ts";
 import { isMuteFix } from "../fixes/mute.ts";
 import { isUndoFix } from "../fixes/undo.ts";
@@ -39,19 +38,14 @@ const UNREACHABLE_IC_HINT = `${UNREACHABLE_HINT}. If the IC database files are l
 export function findServerHint(
   failures: readonly { readonly zone: string | null; readonly reason: string }[],
 ): string | undefined {
-  const down = failures.filter(
-    ({ reason }) =>
-      !reason.endsWith(ABSENT_REASON) &&
-      !isSocketAccessDenied(reason) &&
-      getConnectionErrorCode(reason) === "unreachable",
-  );
+  const down = failures.filter(({ reason }) => isSilence(reason));
   if (down.length === 0) return undefined;
   return down.some(({ zone }) => zone === null) ? UNREACHABLE_IC_HINT : UNREACHABLE_HINT;
 }
 
 /** Returns the hint for zones whose database servers may be down, or undefined if there is no such zone. */
 export function findZoneServerHint({ unavailable }: DeploymentStatus): string | undefined {
-  const down = unavailable.filter((failure) => failure.zone !== null && findServerHint([failure]));
+  const down = unavailable.filter(({ zone, reason }) => zone !== null && isSilence(reason));
   if (down.length === 0) return undefined;
   const silent = [...groupByKeys(down, ({ zone }) => (zone === null ? [] : [zone]))].flatMap(
     ([zone, databases]) => (databases.length > 1 ? zone : []),
