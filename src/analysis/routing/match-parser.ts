@@ -1,6 +1,7 @@
 /** Parses OVN match expressions (ovn-sb(5), Logical_Flow.match), and detects those that OVN rejects. */
 
 import { findMatchField, measureConstant } from "./match-fields.ts";
+import { tokenizeMatch } from "./match-tokens.ts";
 
 /** A comparison of a field with constants. `relation` is empty for a bare field such as `ip4`, and for a constant. */
 export interface MatchTerm {
@@ -27,23 +28,36 @@ export interface ParsedMatch {
 
 export const UNKNOWN_TERM: MatchTerm = { kind: "term", field: "", relation: "", constants: [] };
 
-/** Parses an expression. A valid term that cannot be evaluated, such as a function, is unknown for every packet. */
-export function parseMatch(match: string): ParsedMatch {
-  const text = match.replace(STRING_OR_COMMENT_PATTERN, (found) => (found.startsWith('"') ? found : " "));
-  const tokens: readonly string[] = text.match(TOKEN_PATTERN) ?? [];
+/** OVN's limit. It also bounds the recursion of the parser, and of every function that walks a `MatchNode`. */
+const MAX_PARENTHESES_DEPTH = 100;
+const DEPTH_MESSAGE = `parentheses are nested more than ${MAX_PARENTHESES_DEPTH} levels deep`;
+
+/**
+ * Parses an expression. A valid term that cannot be evaluated, such as a function, is unknown for every packet.
+ * An expression that is nested too deeply matches no packet, because no release of OVN installs it.
+ * @param isEnclosed whether ovn-northd puts the expression in parentheses, as it does for ACLs and NAT rules
+ */
+export function parseMatch(match: string, isEnclosed = false): ParsedMatch {
+  const tokens = tokenizeMatch(match);
   // Each chassis replaces a template variable with its own text before it parses the expression.
   if (tokens.includes("^")) return { root: UNKNOWN_TERM, sets: [], error: null };
   try {
-    return new MatchParser(tokens).parse();
+    return new MatchParser(tokens, isEnclosed).parse();
   } catch (error) {
-    if (error instanceof MatchSyntaxError) return { root: UNKNOWN_TERM, sets: [], error: error.message };
-    throw error;
+    if (!(error instanceof MatchSyntaxError)) throw error;
+    const root = error instanceof MatchDepthError ? { ...UNKNOWN_TERM, field: "0" } : UNKNOWN_TERM;
+    return { root, sets: [], error: error.message };
   }
 }
 
 export function listTerms(node: MatchNode): MatchTerm[] {
   if (node.kind === "term") return [node];
   return node.kind === "not" ? [node.operand] : node.operands.flatMap(listTerms);
+}
+
+function combine(kind: "and" | "or", operands: readonly MatchNode[]): MatchNode {
+  const [first] = operands;
+  return first !== undefined && operands.length === 1 ? first : { kind, operands };
 }
 
 function negate(node: MatchNode): MatchNode {
@@ -56,12 +70,6 @@ export function isSetName(token: string): boolean {
   return /^[$@]./.test(token);
 }
 
-/**
- * The pattern matches quoted strings as well as comments, because comment markers have no effect inside a
- * string. A comment cannot span lines.
- */
-const STRING_OR_COMMENT_PATTERN = /"(?:[^"\\]|\\.)*"|\/\/.*|\/\*.*?\*\//g;
-const TOKEN_PATTERN = /"(?:[^"\\]|\\.)*"|&&|\|\||[=!<>]=|\[[^\]]*\]|[$@][\w.]+|[\w.:]+(?:\/[\w.:]+)?|\S/g;
 const RELATION_PATTERN = /^(?:[=!<>]=|[<>])$/;
 const IDENTIFIER_PATTERN = /^[a-z_][\w.]*$/i;
 
@@ -69,17 +77,23 @@ class MatchSyntaxError extends Error {
   override readonly name = "MatchSyntaxError";
 }
 
+class MatchDepthError extends MatchSyntaxError {}
+
 class MatchParser {
   readonly #tokens: readonly string[];
+  readonly #isEnclosed: boolean;
   readonly #sets: ParsedMatch["sets"][number][] = [];
   #position = 0;
+  /** The number of open parentheses. */
+  #depth = 0;
   /** Whether the current term is inside an odd number of `!` operators. */
   #isNegated = false;
   /** The first error after which the structure of the expression is still clear. */
   #error: string | null = null;
 
-  constructor(tokens: readonly string[]) {
+  constructor(tokens: readonly string[], isEnclosed: boolean) {
     this.#tokens = tokens;
+    this.#isEnclosed = isEnclosed;
   }
 
   parse(): ParsedMatch {
@@ -93,15 +107,29 @@ class MatchParser {
     return this.#tokens[this.#position] ?? "";
   }
 
+  /** A list with both operators is invalid. It is parsed as alternatives, so that its length adds no depth. */
   #parseList(): MatchNode {
-    let node = this.#parseNegation();
-    for (let lists = 0; this.#next === "&&" || this.#next === "||"; lists++) {
-      if (lists > 0) this.#error ??= "&& and || need parentheses when they are used together";
-      const operator = this.#next;
-      const operands = [node];
-      while (this.#accept(operator)) operands.push(this.#parseNegation());
-      node = { kind: operator === "&&" ? "and" : "or", operands };
-    }
+    const alternatives: MatchNode[] = [];
+    let hasConjunction = false;
+    do {
+      const operands = [this.#parseNegation()];
+      while (this.#accept("&&")) operands.push(this.#parseNegation());
+      hasConjunction ||= operands.length > 1;
+      alternatives.push(combine("and", operands));
+      if (hasConjunction && alternatives.length > 1)
+        this.#error ??= "&& and || need parentheses when they are used together";
+    } while (this.#accept("||"));
+    return combine("or", alternatives);
+  }
+
+  #parseParentheses(): MatchNode {
+    if (++this.#depth > MAX_PARENTHESES_DEPTH) throw new MatchDepthError(DEPTH_MESSAGE);
+    // Such a rule is only uncertain, because OVN 23.03 adds no parentheses to some ACLs.
+    if (this.#isEnclosed && this.#depth === MAX_PARENTHESES_DEPTH)
+      this.#error ??= `${DEPTH_MESSAGE}, including the level that ovn-northd adds`;
+    const node = this.#parseList();
+    if (!this.#accept(")")) this.#fail(")");
+    this.#depth--;
     return node;
   }
 
@@ -117,11 +145,7 @@ class MatchParser {
   }
 
   #parseTerm(): MatchNode {
-    if (this.#accept("(")) {
-      const node = this.#parseList();
-      if (!this.#accept(")")) this.#fail(")");
-      return node;
-    }
+    if (this.#accept("(")) return this.#parseParentheses();
     if (!IDENTIFIER_PATTERN.test(this.#next)) return this.#parseLeadingConstant();
     const field = this.#parseField();
     if (this.#accept("(")) {

@@ -47,13 +47,26 @@ const DROP_ACTIONS: readonly string[] = ["drop", "reject"];
 const isDropRule = ({ action }: MatchRule) => DROP_ACTIONS.includes(action);
 const isAllowRule = ({ action }: MatchRule) => action.startsWith("allow") || action === "pass";
 
-/** Returns the members of a `MatchRule` that follow from a row's match and from the columns that define its effect. */
-export function compileRule(match: string, action: string, settings: readonly unknown[] = []) {
+/**
+ * Returns the members of a `MatchRule` that follow from a row's match and from the columns that define its effect.
+ * @param isEnclosed see `parseMatch`
+ */
+export function compileRule(
+  match: string,
+  action: string,
+  settings: readonly unknown[] = [],
+  isEnclosed = false,
+) {
   // Rules with the same `effect` share a trace, which names only one of them. Drop rules therefore have the
   // same effect only if their matches differ in nothing but addresses and numbers, such as `tcp.dst == 22`
   // and `tcp.dst == 23`.
   const shape = DROP_ACTIONS.includes(action) ? omitAddressOperands(match).replace(/\d+/g, "") : "";
-  return { match, parsed: parseMatch(match), action, effect: JSON.stringify([action, shape, settings]) };
+  return {
+    match,
+    parsed: parseMatch(match, isEnclosed),
+    action,
+    effect: JSON.stringify([action, shape, settings]),
+  };
 }
 
 /** Sorts rules into the order of evaluation. */

@@ -35,7 +35,7 @@ export const toAclRule = memoizeByIdentity((acl: ACL): AclRule & { readonly row:
   const row = { database: "nb", table: "ACL", uuid, name: name ?? match } as const;
   const place = (Number(tier) + 1) * PRIORITIES_PER_TIER - Number(priority);
   const settings = [Number(tier), listUnsupportedSettings(row.table, acl)];
-  const { parsed, effect } = compileRule(match, action, settings);
+  const { parsed, effect } = compileRule(match, action, settings, true);
   // Spread syntax would make each rule several times larger.
   return { match, parsed, action, effect, tier: Number(tier), place, row };
 });

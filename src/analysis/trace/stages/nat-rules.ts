@@ -141,5 +141,5 @@ export function selectNatRule(
 }
 
 const toConditionRules = memoizePerPass((view: ZoneView, { row }: NatRule, condition: string) => [
-  markUninstalled(view, { ...compileRule(condition, "translate"), place: 0, row }),
+  markUninstalled(view, { ...compileRule(condition, "translate", [], true), place: 0, row }),
 ]);

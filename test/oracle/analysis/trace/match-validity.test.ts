@@ -7,7 +7,14 @@ import { ensureOvnRoot, INSTALL_TIMEOUT_MS, locateProgram } from "#test/harness/
 import { selectReleases } from "#test/harness/select-releases";
 import { startTestSandbox } from "#test/harness/zones/zones";
 
+const nest = (depth: number, opening = "(") => `${opening.repeat(depth)}udp.dst == 1${")".repeat(depth)}`;
+
 const MATCHES = [
+  nest(100),
+  nest(101),
+  nest(100, "!("),
+  nest(101, "!("),
+  `${nest(100)} && ${nest(100)}`,
   "ip4 && tcp || udp",
   "!ip4.src == 10.0.0.1",
   "!!tcp",
@@ -128,5 +135,13 @@ test.each(selectReleases("23.03.1", "sid"))(
       if (stderr.includes("parsing expression failed")) rejected.push(match);
     }
     expect(MATCHES.filter((match) => parseMatch(match).error !== null)).toEqual(rejected);
+
+    await sandbox.run("ovn-nbctl", ["lr-policy-del", "lr", "--", "ls-add", "ls"], "az1");
+    for (const match of [nest(99), nest(100)]) {
+      const replace = ["acl-del", "ls", "--", "acl-add", "ls", "to-lport", "1", match, "allow-related"];
+      await sandbox.run("ovn-nbctl", ["--wait=sb", ...replace], "az1");
+      const { stderr } = await runProgram(argv, process.env);
+      expect(parseMatch(match, true).error !== null).toBe(stderr.includes("parsing expression failed"));
+    }
   },
 );

@@ -270,6 +270,11 @@ testMessages([
     "vm1 vm2",
     "dropped by an ACL on ls2: ip4; OVN does not install the allow rule (ip4.src == $gone), because address set gone does not exist",
   ],
+  ...[101, 100_000].map((depth): Parameters<typeof testMessages>[0][number] => [
+    [onServer(acl("to", `${"(".repeat(depth)}ip4${")".repeat(depth)}`, "allow"), acl("to", "ip4", "drop"))],
+    "vm1 vm2",
+    "dropped by an ACL on ls2: ip4",
+  ]),
   [
     [onServer(acl("to", "ip4.src == $gone", "drop"), acl("to", "ip4", "drop"))],
     "vm1 vm2",
