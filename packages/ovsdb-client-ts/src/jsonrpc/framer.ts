@@ -26,7 +26,7 @@ import { Buffer, isAscii, isUtf8 } from "node:buffer";
 import { ProtocolError } from "../support/errors.ts";
 import { parseJsonWithBigInt } from "./bigint-parser.ts";
 import type { JsonValue } from "./json.ts";
-import { LONG_INTEGER_DIGITS, parseJsonNative } from "./json.ts";
+import { LONG_INTEGER_DIGITS, MAX_JSON_DEPTH, parseJsonNative } from "./json.ts";
 import type { PartialMessageReader } from "./partial-json-builder.ts";
 import { PartialJsonBuilder } from "./partial-json-builder.ts";
 
@@ -126,7 +126,7 @@ export class Framer {
       MAX_SLICE_BYTES,
       options.maxNodes ?? Math.floor(this.#maxMessageSize / BYTES_PER_NODE),
     );
-    this.#maxDepth = options.maxDepth ?? 1000;
+    this.#maxDepth = options.maxDepth ?? MAX_JSON_DEPTH;
   }
 
   /** Whether a message has begun and is not complete yet. */

@@ -15,17 +15,37 @@ export { isJsonArray, isJsonObject, type JsonObject, type JsonValue } from "./js
 /** Number of digits in 2^53−1 (9007199254740991). An integer with fewer digits always fits in a `number`. */
 export const LONG_INTEGER_DIGITS = 16;
 
+/** Maximum nesting depth of arrays and objects, as in Open vSwitch. It bounds the recursion over a parsed value. */
+export const MAX_JSON_DEPTH = 1000;
+
 const LONG_DIGITS = new RegExp(`[0-9]{${LONG_INTEGER_DIGITS}}`);
 
 /**
  * Parses a JSON text (RFC 8259) without losing integer precision.
  *
- * @throws SyntaxError for invalid JSON; RangeError for an integer of more than 20 digits.
+ * @throws SyntaxError for invalid JSON; RangeError for an integer of more than 20 digits, or for more than
+ *   1000 levels of nesting.
  * @example
  *   parseJson("[9007199254740993, 1.5]"); // [9007199254740993n, 1.5]
  */
 export function parseJson(text: string): JsonValue {
+  checkDepth(text);
   return LONG_DIGITS.test(text) ? parseJsonWithBigInt(text) : parseJsonNative(text);
+}
+
+/** JSON.parse accepts any depth, but JSON.stringify and other functions that walk the result overflow the stack. */
+function checkDepth(text: string): void {
+  let depth = 0;
+  let isInString = false;
+  for (let at = 0; at < text.length; at++) {
+    const character = text[at];
+    if (character === '"') isInString = !isInString;
+    else if (character === "\\") at++;
+    else if (isInString) continue;
+    else if (character === "]" || character === "}") depth--;
+    else if ((character === "[" || character === "{") && ++depth > MAX_JSON_DEPTH)
+      throw new RangeError(`JSON text is nested deeper than the limit of ${MAX_JSON_DEPTH}`);
+  }
 }
 
 /** Parses a JSON text that contains no integer beyond 2^53−1. */

@@ -36,11 +36,11 @@ const REMOTE_SYNTAX =
  */
 export function parseRemote(text: string): Remote {
   const colon = text.indexOf(":");
-  const method = text.slice(0, colon);
+  const method = colon < 0 ? "" : text.slice(0, colon);
   const rest = text.slice(colon + 1);
   switch (method) {
     case "command":
-      if (colon < 0 || rest === "") throwInvalidRemote(text, "the name is missing");
+      if (rest === "") throwInvalidRemote(text, "the name is missing");
       return { method, name: rest };
     case "unix":
     case "punix":

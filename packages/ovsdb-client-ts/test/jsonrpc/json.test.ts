@@ -95,3 +95,11 @@ test("parses a multi-megabyte string next to a long integer", () => {
     '\\"é'.repeat(1_000_000),
   ]);
 });
+
+test.each(["1", "9007199254740993", '"[{\\"["'])("%s can be nested 1000 levels deep", (value) => {
+  const nest = (pairs: number) => `${'{"a":['.repeat(pairs)}${value}${"]}".repeat(pairs)}`;
+  expect(stringifyJson(parseJson(nest(500)))).toBe(nest(500));
+  expect(parseJson(`[${nest(499)},${nest(499)}]`)).toHaveLength(2);
+  expect(() => parseJson(`[${nest(500)}]`)).toThrow("limit of 1000");
+  expect(() => parseJson(nest(100_000))).toThrow("limit of 1000");
+});

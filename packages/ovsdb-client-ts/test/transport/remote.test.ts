@@ -68,6 +68,29 @@ describe("parseRemote", () => {
 });
 
 describe("parseRemotes", () => {
+  test("arbitrary text gives a ConnectionError, or remotes that round-trip", () => {
+    const method = fc.constantFrom("unix:", "tcp:", "ssl:", "punix:", "ptcp:", "pssl:", "command:", "");
+    const unit = fc.oneof(fc.constantFrom(..."[]:,% \n\0.01a"), fc.string({ unit: "binary", maxLength: 2 }));
+    const entry = fc.tuple(method, fc.string({ unit })).map((parts) => parts.join(""));
+    fc.assert(
+      fc.property(fc.array(entry, { maxLength: 3 }), (entries) => {
+        let remotes: Remote[];
+        try {
+          remotes = parseRemotes(entries.join());
+        } catch (error) {
+          expect(error).toBeInstanceOf(ConnectionError);
+          return;
+        }
+        expect(parseRemotes(remotes.map(formatRemote))).toEqual(remotes);
+      }),
+      { numRuns: 1000 },
+    );
+  });
+
+  test.each(["unixx", "tcp1", "ssl1", "punixx", "ptcp1"])("rejects %j, which has no colon", (text) => {
+    expect(() => parseRemotes(text)).toThrow(ConnectionError);
+  });
+
   test("parses comma-separated lists and arrays of them", () => {
     const remotes = parseRemotes(["tcp:a:1, tcp:[::1]:2", "unix:/s,"]);
     expect(remotes.map(formatRemote)).toEqual(["tcp:a:1", "tcp:[::1]:2", "unix:/s"]);
