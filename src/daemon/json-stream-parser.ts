@@ -7,6 +7,8 @@
 
 /** Maximum size of a control socket message. The limit is larger than any legitimate request or reply. */
 const MAX_MESSAGE_BYTES = 1 << 28;
+/** Maximum nesting depth, as in Open vSwitch. A reply repeats the request's ID, and JSON.stringify recurses. */
+const MAX_DEPTH = 1000;
 
 const QUOTE = 0x22;
 const BACKSLASH = 0x5c;
@@ -26,7 +28,8 @@ export class JsonStreamParser {
   /**
    * Consumes a chunk of input and returns all messages that are now complete.
    *
-   * @throws SyntaxError if a message is not a JSON object or array, or RangeError if a message is too long.
+   * @throws SyntaxError if a message is not a JSON object or array, or RangeError if a message is too long
+   *   or nested too deeply.
    * @example new JsonStreamParser().push(Buffer.from('{"id":1}{"id"')); // [{ id: 1 }]
    */
   push(chunk: Buffer): unknown[] {
@@ -61,6 +64,8 @@ export class JsonStreamParser {
     }
     if (byte === OPEN_OBJECT || byte === OPEN_ARRAY) {
       this.#depth += 1;
+      if (this.#depth > MAX_DEPTH)
+        throw new RangeError(`JSON message is nested more than ${MAX_DEPTH} levels deep`);
       return false;
     }
     if (this.#depth === 0) {

@@ -7,6 +7,7 @@ import { KOFFI_INSTALL_HINT, loadSyscalls } from "#platform/system-calls-koffi";
 import type { LogLevel } from "./log-levels.ts";
 import type { LogRecord } from "./log-pattern.ts";
 import { formatLogRecord, syslogPriority } from "./log-pattern.ts";
+import { parseSyslogAddress, SYSLOG_PORT } from "./syslog-address.ts";
 
 /** A syslog destination. */
 export interface SyslogTarget {
@@ -50,16 +51,16 @@ export function isSyslogMethod(text: string): boolean {
 /**
  * Opens the syslog destinations.
  *
- * @param method `libc`, `null`, `unix:FILE` or `udp:HOST:PORT`. null selects `libc` if it is available.
+ * @param method `libc`, `null`, `unix:FILE` or `udp:HOST[:PORT]`. null selects `libc` if it is available.
  * @param target additional HOST:PORT destination, independent of `method`.
  */
 export async function openSyslog(method: string | null, target: string | null): Promise<SyslogSetup> {
   const syslog: SyslogSetup = { targets: [], startupMessages: [] };
   const [, kind, address = ""] = /^([^:]*):?(.*)$/s.exec(method ?? "libc") ?? [];
-  if (kind === "udp") await addUdpTarget(syslog, address, formatPlain);
+  if (kind === "udp") await addUdpTarget(syslog, address, SYSLOG_PORT, formatPlain);
   else if (kind !== "null") await addUnixTarget(syslog, kind === "unix" ? address : null, method);
   if (target !== null) {
-    await addUdpTarget(syslog, target, formatRfc5424);
+    await addUdpTarget(syslog, target, null, formatRfc5424);
     const text = "--syslog-target flag is deprecated, use --syslog-method instead";
     syslog.startupMessages.push({ level: "WARN", module: "vlog", text });
   }
@@ -99,22 +100,18 @@ function createSender(send: (datagram: string, timeoutMs: number) => boolean): S
 async function addUdpTarget(
   syslog: SyslogSetup,
   address: string,
+  defaultPort: number | null,
   format: SyslogTarget["format"],
 ): Promise<void> {
-  const [, bracketed, name = "", port = ""] = /^(?:\[(.*)\]|([^:]*))(?::(.*))?$/s.exec(address) ?? [];
-  const number = Number(port);
-  if (!(/^\d+$/.test(port) && number > 0 && number < 65_536)) {
-    syslog.startupMessages.push({
-      level: "ERR",
-      module: "socket_util",
-      text: `${address}: bad port number "${port}"`,
-    });
+  const parsed = parseSyslogAddress(address, defaultPort);
+  if ("error" in parsed) {
+    syslog.startupMessages.push({ level: "ERR", module: "socket_util", text: parsed.error });
     return;
   }
-  const host = bracketed ?? name;
+  const { host, port } = parsed;
   const { createSocket } = await import("node:dgram");
   const socket = createSocket(isIPv6(host) ? "udp6" : "udp4");
   socket.on("error", () => undefined);
   socket.unref();
-  syslog.targets.push({ format, send: (datagram) => socket.send(datagram, number, host, () => undefined) });
+  syslog.targets.push({ format, send: (datagram) => socket.send(datagram, port, host, () => undefined) });
 }
