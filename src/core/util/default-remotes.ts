@@ -1,6 +1,7 @@
 /**
  * The default remotes (connection addresses) of the databases. They are derived from environment variables
- * and socket paths, as in ovn-nbctl(8), ovn-sbctl(8), ovn-ic-nbctl(8) and ovn-ic-sbctl(8).
+ * and socket paths, as in ovn-nbctl(8), ovn-sbctl(8), ovn-ic-nbctl(8) and ovn-ic-sbctl(8). As in those programs, an
+ * empty directory variable counts as unset.
  */
 
 import { existsSync } from "node:fs";
@@ -48,7 +49,7 @@ export function getInstallPrefix(project: "ovn" | "openvswitch" = "ovn"): string
  * @example getRunDirectory(process.env); // "/var/run/ovn"
  */
 export function getRunDirectory(environment: Environment): string {
-  return environment.OVN_RUNDIR ?? `${getInstallPrefix()}/var/run/ovn`;
+  return environment.OVN_RUNDIR || `${getInstallPrefix()}/var/run/ovn`;
 }
 
 /** Returns OVN's configuration directory: OVN_SYSCONFDIR, or else /etc under the install prefix. */

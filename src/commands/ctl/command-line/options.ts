@@ -14,6 +14,7 @@ import type { DatabaseName } from "#core/util/default-remotes";
 import type { LogLevels } from "#daemon/log-levels";
 import type { Command } from "../command/index.ts";
 import type { InfoTopic, SettingsDraft } from "./settings.ts";
+import { parseSeconds } from "./settings.ts";
 
 export interface GlobalOption extends OptionSpec {
   /**
@@ -119,8 +120,8 @@ function infoOption(what: InfoTopic, short?: string): GlobalOption {
 }
 
 function parseTimeout(text: string): number {
-  const seconds = /^\s*\+?\d+$/.test(text) ? Number(text) : 0;
-  if (seconds < 1 || seconds > 0xffffffff) {
+  const seconds = parseSeconds(text);
+  if (seconds === 0) {
     throw new CommandError(`value ${text} on -t or --timeout is invalid`);
   }
   return seconds;

@@ -61,6 +61,11 @@ export interface SettingsDraft extends ProcessSettings {
   batch: Omit<BatchSettings, "file"> & { file: string | null };
 }
 
+/** Parses a timeout, which is an unsigned 32-bit decimal number. Returns 0 (no timeout) for any other text. */
+export function parseSeconds(text: string): number {
+  return /^\s*\+?\d+$/.test(text) && Number(text) <= 0xffffffff ? Number(text) : 0;
+}
+
 /** Returns the settings that apply when no options are given. */
 export function createDefaultSettings(database: DatabaseName, environment: Environment): SettingsDraft {
   return {
@@ -68,7 +73,7 @@ export function createDefaultSettings(database: DatabaseName, environment: Envir
     remote: getDefaultRemote(database, environment),
     leaderOnly: true,
     // An invalid value in OVS_CTL_TIMEOUT is ignored, whereas an invalid --timeout is an error.
-    timeout: Number.parseInt(environment.OVS_CTL_TIMEOUT ?? "", 10) || 0,
+    timeout: parseSeconds(environment.OVS_CTL_TIMEOUT ?? ""),
     dryRun: false,
     oneline: false,
     style: { format: "list", cellFormat: null, headings: true, pretty: false, maxColumnWidth: 0 },

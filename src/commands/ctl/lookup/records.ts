@@ -1,16 +1,21 @@
 /**
  * Looks up records by UUID, by a UUID prefix of at least four characters, by `.` (the only row of a table),
- * or by the value of a name column.
+ * or by the value of a name column. A name that has the form of a UUID can be abbreviated like a UUID.
  */
 import type { ColumnSchema, Condition, TableSchema, Uuid } from "ovsdb-client-ts";
 import { isUuid } from "ovsdb-client-ts";
-import { compareAtoms } from "ovsdb-client-ts/internal";
+import { compareAtoms, ZERO_UUID } from "ovsdb-client-ts/internal";
 import { CommandError } from "#commands/shared/index";
 import type { AnyRow, CommandContext, PrerequisiteContext } from "../command/index.ts";
 import { findTable } from "./tables.ts";
 
-/** Matches a UUID prefix. As in OVN's utilities, the prefix must be in lower case. */
-const PARTIAL_UUID = /^[0-9a-f][0-9a-f-]{3,35}$/;
+const MIN_PREFIX_LENGTH = 4;
+
+/** Checks whether `id` can be the start of a UUID. As in OVN's utilities, it then matches only text in the same case. */
+function isUuidPrefix(id: string): boolean {
+  if (id.length < MIN_PREFIX_LENGTH || id.length >= ZERO_UUID.length) return false;
+  return isUuid(id.toLowerCase() + ZERO_UUID.slice(id.length));
+}
 
 /** Yields the rows of a table, except the rows that were destroyed by earlier commands. */
 export function* getVisibleRows({ txn, destroyed }: CommandContext, table: TableSchema): Generator<AnyRow> {
@@ -49,7 +54,7 @@ export function monitorRecordColumns(
  */
 function buildRecordConditions(id: string, columns: readonly ColumnSchema[]): Condition[] | null {
   const uuid = id.toLowerCase();
-  if (id === "." || (PARTIAL_UUID.test(id) && !isUuid(uuid))) return null;
+  if (id === "." || isUuidPrefix(id)) return null;
   const names = columns.filter(({ key }) => key.type === "string" || isUuid(id));
   return [
     ...(isUuid(uuid) ? [["_uuid", "==", uuid] as const] : []),
@@ -85,7 +90,7 @@ export function findRecord(context: CommandContext, table: TableSchema, id: stri
     const row = findByName(context, table, column, id);
     if (row !== undefined) return row;
   }
-  return PARTIAL_UUID.test(id) ? findByPartialUuid(context, table, id) : undefined;
+  return isUuidPrefix(id) ? findByPartialUuid(context, table, id) : undefined;
 }
 
 /** Like `findRecord`, but throws CommandError for a missing record unless the command has `--if-exists`. */
@@ -102,7 +107,12 @@ function findByName(
   column: ColumnSchema,
   name: string,
 ): AnyRow | undefined {
-  const all = [...txn.find(table.name, column.name, name)];
+  const isMatch = (value: unknown) =>
+    value === name || (typeof value === "string" && value.startsWith(name) && isUuid(value.toLowerCase()));
+  const all =
+    column.key.type === "string" && isUuidPrefix(name)
+      ? [...txn.rows(table.name)].filter((row) => isMatch(row[column.name]))
+      : [...txn.find(table.name, column.name, name)];
   const [found, other] = all.filter((row) => !destroyed.has(row._uuid));
   if (other !== undefined) throw new CommandError(`multiple rows in ${table.name} match "${name}"`);
   return found;

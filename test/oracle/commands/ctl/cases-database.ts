@@ -508,8 +508,42 @@ const newerReleaseCases: readonly CtlCase[] = [
   },
 ];
 
+const UUID_NAME = "fedcba98-0000-4000-8000-000000000000";
+
+/** Each case renames a row, and then looks up a record. */
+const uuidNameCases = (
+  [
+    ["nb", "Transit_Switch", "ts1", "name", UUID_NAME, [UUID_NAME, "fed", "fedc", "fedcba98-0", "FEDC"]],
+    ["nb", "Transit_Switch", "ts1", "name", UUID_NAME.toUpperCase(), ["FEDC", "fedc", UUID_NAME]],
+    ["nb", "Transit_Switch", "ts1", "name", `${UUID_NAME}0`, ["fedc"]],
+    ["nb", "Transit_Switch", "ts1", "name", FIXTURE_UUIDS.partial1, [FIXTURE_UUIDS.partial1, "abcd"]],
+    ["sb", "Availability_Zone", "az1", "name", UUID_NAME, ["fedc"]],
+    ["sb", "Gateway", "gw1", "name", UUID_NAME, ["fedc"]],
+    ["sb", "Datapath_Binding", "ts1", "transit_switch", UUID_NAME, ["fedc"]],
+    ["sb", "Port_Binding", "p1", "logical_port", UUID_NAME, ["fedc"]],
+  ] as const
+).flatMap(([program, table, record, column, name, ids]) =>
+  ids.map(
+    (id): CtlCase => ({
+      program,
+      line: `set ${table} ${record} '${column}="${name}"' -- get ${table} ${id} _uuid`,
+    }),
+  ),
+);
+
+const ambiguousNameCases = parseCases(
+  "nb",
+  `
+  ts-add ${UUID_NAME} -- ts-add fedc -- get Transit_Switch fedc name
+  ts-add ${UUID_NAME} -- ts-add ${UUID_NAME.replace(/0$/, "1")} -- get Transit_Switch fedc name
+  ts-add ${UUID_NAME} -- ts-del fedc
+  `,
+);
+
 export const databaseCases: readonly CtlCase[] = [
   ...nameCases,
+  ...uuidNameCases,
+  ...ambiguousNameCases,
   ...getCases,
   ...setCases,
   ...collectionCases,

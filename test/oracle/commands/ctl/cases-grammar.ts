@@ -138,12 +138,14 @@ export const grammarCases: readonly CtlCase[] = [
     args: splitCommandLine("wait-until Transit_Switch x"),
     environment: { OVS_CTL_TIMEOUT: "1" },
   },
-  {
-    program: "nb",
-    line: "OVS_CTL_TIMEOUT=x get",
-    args: splitCommandLine("get Transit_Switch ts1 name"),
-    environment: { OVS_CTL_TIMEOUT: "x" },
-  },
+  ...["x", "5m", "-1"].map(
+    (value): CtlCase => ({
+      program: "nb",
+      line: `OVS_CTL_TIMEOUT=${value} get`,
+      args: splitCommandLine("get Transit_Switch ts1 name"),
+      environment: { OVS_CTL_TIMEOUT: value },
+    }),
+  ),
   ...["--no", "--no=3"].map(
     (option): CtlCase => ({
       program: "nb",

@@ -141,6 +141,10 @@ describe("settings", () => {
     });
   });
 
+  test.each(["5m", "-1", "1.5", "0x1", "1 ", "4294967297", ""])("ignores OVS_CTL_TIMEOUT=%j", (value) => {
+    expect(settings({ OVS_CTL_TIMEOUT: value })).toMatchObject({ timeout: 0 });
+  });
+
   test("options override the environment", () => {
     const environment = { OVN_IC_NB_DB: "tcp:1.2.3.4:6645", OVS_CTL_TIMEOUT: "7" };
     expect(settings(environment)).toMatchObject({ remote: "tcp:1.2.3.4:6645", timeout: 7 });

@@ -4,6 +4,7 @@ import { execFileSync } from "node:child_process";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { splitShellWords } from "#commands/ctl/modes/batch/shell-words";
+import { CommandError } from "#commands/shared/index";
 
 test.each<[string, string[]]>([
   ["", []],
@@ -63,4 +64,25 @@ test("splits very long lines", () => {
   expect(splitShellWords(quoted)[0]).toHaveLength(2_000_000);
   expect(splitShellWords("a ".repeat(500_000))).toHaveLength(500_000);
   expect(() => splitShellWords(`"${"a\\\\".repeat(1_000_000)}`)).toThrow("unterminated");
+});
+
+test("arbitrary text gives a CommandError, or words that survive quoting", () => {
+  const unit = fc.oneof(
+    fc.constantFrom(..." \t\r\n\v\0'\"\\#$"),
+    fc.string({ unit: "binary", maxLength: 2 }),
+  );
+  fc.assert(
+    fc.property(fc.string({ unit }), (text) => {
+      let words: string[];
+      try {
+        words = splitShellWords(text);
+      } catch (error) {
+        expect(error).toBeInstanceOf(CommandError);
+        return;
+      }
+      const quoted = words.map((word) => `'${word.replaceAll("'", "'\\''")}'`);
+      expect(splitShellWords(quoted.join(" "))).toEqual(words);
+    }),
+    { numRuns: 1000 },
+  );
 });
