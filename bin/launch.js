@@ -7,13 +7,19 @@ if (cacheHome?.startsWith("/")) require("node:module").enableCompileCache?.(`${c
 /** Runs a bundle. `file` is relative to dist. */
 module.exports = (file) => {
   const { basename, dirname } = require("node:path");
+  const { existsSync } = require("node:fs");
   const root = dirname(__dirname);
-  if (require("node:fs").existsSync(`${root}/dist/${file}`)) {
+  if (existsSync(`${root}/dist/${file}`)) {
     if (file.endsWith(".cjs")) require(`../dist/${file}`);
     else void import(`../dist/${file}`);
     return;
   }
   console.error(`${basename(process.argv[1])}: cannot start: the programs are not built`);
-  console.error(`hint: run "npm run build" in ${root}`);
+  // Only a checkout has the build scripts. An installed package is unbuilt if npm skipped its prepare script.
+  console.error(
+    existsSync(`${root}/scripts/build.mjs`)
+      ? `hint: run "npm run build" in ${root}`
+      : 'hint: reinstall without --ignore-scripts, or run "npm ci && npm pack" in a checkout and install the tarball',
+  );
   process.exitCode = 1;
 };

@@ -37,6 +37,15 @@ test.each(["ovn-icctl", "ovn-ic-nbctl"])(
   },
 );
 
+test("an unbuilt package without the build scripts suggests a tarball instead of a script", () => {
+  const installation = createTempDirectory();
+  cpSync(join(ROOT, "bin"), join(installation, "bin"), { recursive: true });
+  const { status, stderr } = spawnSync(join(installation, "bin/ovn-icctl"), { encoding: "utf8" });
+  expect(status).toBe(1);
+  expect(stderr).toMatch(/^hint: .*npm pack/m);
+  expect(stderr).not.toContain("npm run");
+});
+
 /** Creates a value for PATH that provides only Node.js and the named programs of /usr/bin. */
 function createPath(...programs: string[]): string {
   const directory = createTempDirectory();
