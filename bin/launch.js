@@ -19,7 +19,7 @@ module.exports = (file) => {
   console.error(
     existsSync(`${root}/scripts/build.mjs`)
       ? `hint: run "npm run build" in ${root}`
-      : 'hint: reinstall without --ignore-scripts, or run "npm ci && npm pack" in a checkout and install the tarball',
+      : 'hint: reinstall without --ignore-scripts, or install the tarball that "npm pack" creates in a checkout',
   );
   process.exitCode = 1;
 };

@@ -5,8 +5,8 @@
 // 1. A second npm process runs `npm install --force` in the clone, to provide the build tools.
 // 2. The user's npm process runs the script just before it packs the clone.
 //
-// In a global installation, the second process inherits `--global`. Instead of installing the build tools, it then
-// links the clone and its programs into the prefix. This script corrects the effects of that.
+// In a global installation with npm 10 or 11, the second process inherits `--global`. Instead of installing the build
+// tools, it then links the clone and its programs into the prefix. This script corrects the effects of that.
 //
 // npm also runs the script in a checkout, for example after `npm ci`. There it does nothing.
 import { execFileSync } from "node:child_process";
