@@ -25,42 +25,91 @@ _ovn_ic_sbctl_names="show:1:Availability_Zone"
 # The timeout for reading names from the databases, in seconds.
 _ovn_ic_timeout=${OVN_IC_COMPLETION_TIMEOUT:-0.2}
 
-# Splits the line as the program will receive it (bash also splits at = and :). Sets words, cur (the last word), value (the
-# part of cur to complete), option (the option that value belongs to) and stem (the part of cur to keep).
-_ovn_ic_read() {
-  local rest=${COMP_LINE:0:COMP_POINT} at blank
-  words=() COMPREPLY=()
-  for ((at = 0; at <= COMP_CWORD; at++)); do
-    blank=${rest%%[![:space:]]*} rest=${rest#"${rest%%[![:space:]]*}"}
-    [[ $at -eq 0 || $blank ]] && words+=("")
-    if [[ $at -eq $COMP_CWORD ]]; then words[-1]+=$rest; else words[-1]+=${COMP_WORDS[at]} rest=${rest#"${COMP_WORDS[at]}"}; fi
+# The characters that a backslash quotes between double quotation marks.
+_ovn_ic_escaped=$\'"$\\x5c\\x60\'
+
+# Splits the line as the program will receive it, without running any part of it. Sets words, quote (the quotation mark
+# that is still open) and typed (the text that bash replaces, which also starts after = or :).
+_ovn_ic_split() {
+  local line=${COMP_LINE:0:COMP_POINT} at char start=0 opened=0 blank=yes expanded
+  local home=\'^(~[[:alpha:]_][[:alnum:]_.-]*|~)/\' variable=\'^[$]([[:alpha:]_][[:alnum:]_]*)|^[$][{]([[:alpha:]_][[:alnum:]_]*)[}]\'
+  words=("") quote=""
+  for ((at = 0; at < ${#line}; at++)); do
+    char=${line:at:1}
+    if [[ -z $quote && $char == [[:space:]] ]]; then
+      [[ $blank ]] || words+=("")
+      blank=yes start=$((at + 1))
+      continue
+    elif [[ $char == "$quote" ]]; then quote=""
+    elif [[ $quote == "\'" ]]; then words[-1]+=$char
+    elif [[ $char == \'\\\' && (-z $quote || ${line:at+1:1} != [^"$_ovn_ic_escaped"]) ]]; then
+      # The common prefix of several completions can end within an escape sequence.
+      ((++at < ${#line})) && words[-1]+=${line:at:1} || line=${line%?}
+    elif [[ -z $quote && $char == [\\"\\\'] ]]; then quote=$char opened=$((at + 1))
+    elif [[ $blank && ${line:at} =~ $home ]]; then
+      # The pattern admits only a user name.
+      eval "words[-1]=${BASH_REMATCH[1]}"
+      at=$((at + ${#BASH_REMATCH[1]} - 1))
+    elif [[ ${line:at} =~ $variable ]]; then
+      expanded=${BASH_REMATCH[1]}${BASH_REMATCH[2]}
+      words[-1]+=${!expanded} at=$((at + ${#BASH_REMATCH[0]} - 1))
+    else
+      words[-1]+=$char
+      # Bash treats @ as the start of a host name and includes it in the word.
+      if [[ -z $quote && $COMP_WORDBREAKS == *"$char"* ]]; then [[ $char == @ ]] && start=$at || start=$((at + 1)); fi
+    fi
+    blank=""
   done
+  [[ $quote ]] && start=$opened
+  typed=${line:start}
+}
+
+# Reads the line. Sets cur (the last word), value (the part of cur to complete), option (the option that value belongs to)
+# and prefix (that option and =, if they are part of cur).
+_ovn_ic_read() {
+  COMPREPLY=()
+  _ovn_ic_split
   cur=${words[-1]} value=${words[-1]} prefix="" option=${words[-2]}
   [[ $cur == --*=* ]] && option=${cur%%=*} value=${cur#*=} prefix=${cur%%=*}=
-  stem=${cur%"${cur##*["$COMP_WORDBREAKS"]}"}
-  # Bash treats @ as the start of a host name and includes it in the word.
-  stem=${stem%@}
+}
+
+# Offers one word that starts with the value. Keeps the typed text and quotes the rest. "compopt -o filenames" is not
+# enough: it leaves a command substitution unquoted if the text after the last = or : is not an existing file.
+_ovn_ic_add() {
+  local rest=${1:${#value}} text=$typed at char
+  for ((at = 0; at < ${#rest}; at++)); do
+    char=${rest:at:1}
+    case $quote$char in
+      "\'\'" | \'"!\') text+=$quote\'\\\'$char$quote ;;
+      \\"["$_ovn_ic_escaped"]) text+=\'\\\'$char ;;
+      ?? | [[:alnum:]_.:/@%+,=-] | [^[:ascii:]]) text+=$char ;;
+      *) text+=\'\\\'$char ;;
+    esac
+  done
+  COMPREPLY+=("$text")
 }
 
 # Offers the given words that start with the value.
 _ovn_ic_offer() {
-  local word all IFS=$\' \\t\\n\'
+  local word IFS=$\' \\t\\n\'
   for word in $1; do
-    all=$prefix$word
-    [[ $word == "$value"* ]] && COMPREPLY+=("${all:${#stem}}")
+    [[ $word == "$value"* ]] && _ovn_ic_add "$word"
   done
   # Add no space after a word that ends in = or :.
   [[ ${#COMPREPLY[@]} -eq 1 && ${COMPREPLY[0]} == *[=:] ]] && compopt -o nospace
   return 0
 }
 
+# Offers files and directories (-f), or only directories (-d). A backslash cannot quote every control character, so names
+# that contain one are dropped.
 _ovn_ic_files() {
-  local file all
-  while read -r file; do
-    [[ -d $file ]] && file+=/ && compopt -o nospace
-    all=$prefix$file
-    COMPREPLY+=("${all:${#stem}}")
-  done < <(compgen "$1" -- "$value")
+  local file
+  while IFS= read -r -d \'\' file; do
+    if [[ $file == *[[:cntrl:]]* ]]; then continue
+    elif [[ -d $file ]]; then _ovn_ic_add "$file/"; compopt -o nospace
+    elif [[ $1 == -f && $file ]]; then _ovn_ic_add "$file"
+    fi
+  done < <(set +f; shopt -s nullglob; shopt -u failglob nocaseglob; printf \'%s\\0\' "$value"*)
 }
 
 # Offers the lines that a command prints within the timeout. Database contents are untrusted, so names with shell
@@ -117,12 +166,12 @@ _ovn_ic_ctl() {
 }
 
 _ovn_ic_nbctl() {
-  local words cur value prefix option stem
+  local words cur value prefix option quote typed
   _ovn_ic_read
   _ovn_ic_ctl nbctl 1
 }
 _ovn_ic_sbctl() {
-  local words cur value prefix option stem
+  local words cur value prefix option quote typed
   _ovn_ic_read
   _ovn_ic_ctl sbctl 1
 }
@@ -136,13 +185,13 @@ _ovn_ic_names() {
 
 # Completes a comma-separated list of names.
 _ovn_ic_list() {
-  [[ $value == *,* ]] && prefix+=${value%,*}, value=${value##*,}
+  value=${value##*,}
   _ovn_ic_names "$1"
 }
 
 # PREFIX@ZONE[/ROUTER]
 _ovn_ic_arrival() {
-  if [[ $value == *@* ]]; then prefix+=${value%@*}@ value=${value##*@}; _ovn_ic_names zones-and-routers
+  if [[ $value == *@* ]]; then value=${value##*@}; _ovn_ic_names zones-and-routers
   else _ovn_ic_names prefixes; compopt -o nospace
   fi
 }
@@ -188,7 +237,7 @@ _ovn_ic_value() {
     --log-format) _ovn_ic_offer "text json" ;;
     --syslog-method) _ovn_ic_offer "libc null unix: udp:" ;;
     --ssl-protocols) _ovn_ic_offer "TLSv1.2 TLSv1.3" ;;
-    --user) _ovn_ic_files -u ;;
+    --user) _ovn_ic_offer "$(compgen -u)" ;;
     =--verbose) _ovn_ic_offer "off emer err warn info dbg" ;;
     =--dump-inc-proc-graph) _ovn_ic_offer "availability-zone gateways transit-switches transit-routers port-bindings transit-switch-ports transit-router-ports advertised-routes learned-routes discard-routes service-monitors address-sets sequence-numbers" ;;
     *) [[ $equals ]] ;;
@@ -198,7 +247,7 @@ _ovn_ic_value() {
 _ovn_ic_daemon_options="--ovnsb-db= --ovnnb-db= --ic-sb-db= --ic-nb-db= --unixctl= --help --options --version --dump-inc-proc-graph --detach --no-self-confinement --no-chdir --pidfile --overwrite-pidfile --monitor --user= --verbose --log-file --syslog-method= --syslog-target= --private-key= --certificate= --ca-cert= --ssl-protocols= --ssl-ciphers= --ssl-ciphersuites= --ssl-server-name= --bootstrap-ca-cert= --ssl-check-name --max-message-size= --ic-nb-read= --ic-sb-read= --log-format= --metrics-listen= --metrics-host="
 
 _ovn_ic() {
-  local words cur value prefix option stem
+  local words cur value prefix option quote typed
   _ovn_ic_read
   if [[ ${#words[@]} -eq 2 && $cur != -?* ]]; then _ovn_ic_offer "apply attach az detach doctor export gateway gather ipam monitor nbctl rbac reachability route sandbox sbctl snapshot status sync topology trace wait watch help --help --version"; return; fi
   case ${words[1]} in
@@ -231,10 +280,13 @@ _ovn_ic() {
 }
 
 
-# _ovn_ic_print WORD...: prints the completions of the last word, one per line.
+# _ovn_ic_print WORD...: prints the completions of the last word, one per line. Neither the words nor the output are quoted.
+# Prints <files-f> or <files-d> instead of file names, which the calling shell completes by itself.
 _ovn_ic_print() {
-  local COMP_WORDBREAKS=$\' \\t\\n\' COMP_WORDS=("$@") COMP_CWORD=$(($# - 1)) COMP_LINE="$*" COMPREPLY=()
-  local COMP_POINT=${#COMP_LINE}
+  local given=("$@") COMPREPLY=()
+  _ovn_ic_split() { words=("${given[@]}"); }
+  _ovn_ic_add() { COMPREPLY+=("$cur${1:${#value}}"); }
+  _ovn_ic_files() { COMPREPLY=("<files$1>"); }
   compopt() { :; }
   case ${1##*/} in ovn-ic-nbctl) _ovn_ic_nbctl ;; ovn-ic-sbctl) _ovn_ic_sbctl ;; *) _ovn_ic ;; esac
   [[ ${COMPREPLY[0]} ]] && printf \'%s\\n\' "${COMPREPLY[@]}"
@@ -247,6 +299,21 @@ complete -F _ovn_ic ovn-icctl
 
 _ovn_ic_print "$@"'
 
+function __ovn_ic_tools_complete
+    set -l token (commandline -ct)
+    set -l word (string unescape -- "$token")
+    set -l offered (bash -c "$__ovn_ic_tools" bash (commandline -opc) "$word")
+    # For an unknown command, fish completes file names.
+    switch "$offered"
+        case '<files-f>'
+            complete -C "__ovn_ic_tools_unknown $token"
+        case '<files-d>'
+            complete -C "__ovn_ic_tools_unknown $token" | string match -- '*/'
+        case '*'
+            string join \n -- $offered
+    end
+end
+
 for program in ovn-ic ovn-icctl ovn-ic-nbctl ovn-ic-sbctl
-    complete -c $program -f -a '(bash -c "$__ovn_ic_tools" bash (commandline -opc) (commandline -ct))'
+    complete -c $program -f -a '(__ovn_ic_tools_complete)'
 end

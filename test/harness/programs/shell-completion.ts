@@ -2,6 +2,7 @@
 // line.
 
 import { spawn } from "node:child_process";
+import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
@@ -114,4 +115,48 @@ async function completeWithFish(lines: readonly string[], env: NodeJS.ProcessEnv
   );
   const outputs = output.split("---\n");
   return outputs.map((words) => words.replaceAll("\n", " "));
+}
+
+/** For each shell, the command that starts it, and the lines that load the completion and define the stub. */
+const STUB_SESSIONS = {
+  bash: [
+    "bash --norc -i",
+    `source '${ROOT}/completion/ovn-ic-tools.bash'; ovn-icctl() { printf '%s\\0' "$@" $'\\n' >>~/arguments; }`,
+  ],
+  zsh: [
+    "zsh -f -i",
+    `fpath=('${ROOT}/completion' $fpath); autoload -U compinit; compinit -u -D; ovn-icctl() { printf '%s\\0' "$@" $'\\n' >>~/arguments; }`,
+  ],
+  fish: [
+    "fish --no-config -i",
+    `source '${ROOT}/completion/ovn-ic-tools.fish'; function ovn-icctl; printf '%s\\0' $argv \\n >>~/arguments; end`,
+  ],
+} as const;
+
+/**
+ * Types each line and Enter into a shell, and returns the arguments that a stub of `ovn-icctl` has received.
+ *
+ * @param home the shell's home directory and working directory
+ * @param lines the keys after the program's name, including Tab
+ */
+export async function typeArguments(
+  shell: CompletionShell,
+  home: string,
+  lines: readonly string[],
+): Promise<string[][]> {
+  const [command, setup] = STUB_SESSIONS[shell];
+  const terminal = spawn("script", ["-qec", command, "/dev/null"], {
+    env: {
+      PATH: `${BIN_DIRECTORY}:${process.env["PATH"]}`,
+      HOME: home,
+      TERM: "vt100",
+      LC_ALL: "C.UTF-8",
+    },
+    cwd: home,
+    stdio: ["pipe", "ignore", "inherit"],
+  });
+  terminal.stdin.write([setup, ...lines.map((line) => `ovn-icctl ${line}`), "exit\n"].join("\n"));
+  await withDeadline(once(terminal, "close"), `${shell} has run all lines`).finally(() => terminal.kill());
+  const calls = readFileSync(join(home, "arguments"), "utf8").split("\0\n\0").slice(0, -1);
+  return calls.map((call) => call.split("\0"));
 }

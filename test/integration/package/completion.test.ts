@@ -1,10 +1,10 @@
-import { readFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { formatCompletions } from "#scripts/completion/completions";
 import { programCommand } from "#test/harness/programs/built-programs";
-import { runProgram } from "#test/harness/programs/ic-daemon";
-import { getCompletions } from "#test/harness/programs/shell-completion";
+import { createTempDirectory, runProgram } from "#test/harness/programs/ic-daemon";
+import { getCompletions, typeArguments } from "#test/harness/programs/shell-completion";
 import { startTestSandbox } from "#test/harness/zones/zones";
 
 test("completion files match the output of npm run generate", async () => {
@@ -64,6 +64,48 @@ test.each(["bash", "zsh", "fish"] as const)("%s completes partial command lines"
   );
 });
 
+const FILE_NAMES = [
+  "a manifest.yaml",
+  "b$(touch marker).snap",
+  "c`touch marker`;&|<>.snap",
+  "d'\"\\!#*?[x]{1,2}~.snap",
+  "e10:00=@$(touch marker).snap",
+  "fü $HOME.snap",
+];
+
+test.each(["bash", "zsh", "fish"] as const)("%s completes a file name as one argument", async (shell) => {
+  const home = createTempDirectory();
+  mkdirSync(join(home, "my files"));
+  for (const name of FILE_NAMES) writeFileSync(join(home, "my files", name), "");
+  const expected: (readonly [keys: string, ...received: string[]])[] = [
+    ...FILE_NAMES.flatMap((name) => {
+      const [key, path] = [name[0], `my files/${name}`];
+      return [
+        [`apply my\t${key}\t`, "apply", path],
+        [`apply "my files/${key}\t`, "apply", path],
+        // For any command, zsh leaves the single quotation mark open if the name contains one.
+        [`apply 'my files/${key}\t${shell === "zsh" && key === "d" ? "'" : ""}`, "apply", path],
+        [`status --from my\\ files/${key}\t`, "status", "--from", path],
+        [`status --from=my\t${key}\t`, "status", `--from=${path}`],
+      ] as const;
+    }),
+    ["apply my\te10:0\t", "apply", `my files/${FILE_NAMES[4]}`],
+    ['apply "my files"/a\\ m\t', "apply", "my files/a manifest.yaml"],
+    ["apply ~/my\ta\t", "apply", `${home}/my files/a manifest.yaml`],
+    ["apply $HOME/my\ta\t", "apply", `${home}/my files/a manifest.yaml`],
+    ["nbctl --batch=my\ta\t", "nbctl", "--batch=my files/a manifest.yaml"],
+    ["sandbox --dir my\tnew", "sandbox", "--dir", "my files/new"],
+    ["'status' --fail-on 'w\t", "status", "--fail-on", "warning"],
+  ];
+  const received = await typeArguments(
+    shell,
+    home,
+    expected.map(([keys]) => keys),
+  );
+  expect(expected.map(([keys], i) => [keys, ...(received[i] ?? [])])).toEqual(expected);
+  expect(existsSync(join(home, "marker"))).toBe(false);
+});
+
 test("completion covers every daemon option", async () => {
   const { stdout } = await runProgram([...programCommand("ovn-ic"), "--options"]);
   const names = [...stdout.matchAll(/^(--[a-z-]+)/gm)].map(([, name]) => name);
@@ -108,6 +150,7 @@ test("completion offers names from the databases, except those with shell metach
   const expected: readonly (readonly [line: string, offered: readonly string[]])[] = [
     ["ovn-ic-nbctl ts-del ", ["ts1", "ts2"]],
     [`ovn-ic nbctl --db=${sandbox.icNb} ts-del ts`, ["ts1", "ts2"]],
+    [`ovn-ic nbctl "--db=${sandbox.icNb}" ts-del ts`, ["ts1", "ts2"]],
     ["ovn-ic-nbctl ts-add ts3 -- tsp-add ts", ["ts1", "ts2"]],
     ["ovn-ic-nbctl ts-add ts", []],
     ["ovn-ic-nbctl set Transit_Switch ts", ["ts1", "ts2"]],
