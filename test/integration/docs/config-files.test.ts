@@ -82,7 +82,7 @@ async function deploy(text: string, directory: string) {
   const ic = await startServer(icPki, "ovn-ic-nb", "ovn-ic-sb");
   let config = text
     .replace(/"(ssl|tcp):[^"]+:664[56]"/g, (_, method: "ssl" | "tcp") => `"${ic.remotes[method]}"`)
-    .replace(/"ssh", "-T", "[^"]+", /g, "");
+    .replace(/"ssh", .*(?="socat")/g, "");
   const zones = [...new Set(text.match(/\baz\d\b/g))];
   for (const zone of zones) {
     const server = await startServer({ ...zonePki, ca: icPki.ca }, "ovn-nb", "ovn-sb");

@@ -123,6 +123,24 @@ test.each([
   );
 });
 
+test("the monitor's unit allows the guide's ssh setup, with twice the resources that the guide has measured", () => {
+  const unit = readFileSync(join(contrib, "systemd/ovn-ic-monitor.service"), "utf8");
+  const [, guide = ""] = readFileSync(join(ROOT, "docs/production.md"), "utf8").split(
+    /^## (?=Databases behind ssh)/m,
+  );
+  const [section = ""] = guide.split(/^## /m);
+  const rows = [...section.matchAll(/\| ([\d,]+)(?: GiB)? \| `(\w+=(\d+)G?)` \|/g)];
+  expect(rows).toHaveLength(3);
+  for (const [, used = "", setting, limit] of rows) {
+    expect(unit.split("\n")).toContain(setting);
+    expect(Number(limit), setting).toBeGreaterThan(2 * Number(used.replace(",", "")));
+  }
+  // ProtectHome hides the default locations of these files.
+  for (const option of ["IdentityFile", "UserKnownHostsFile"])
+    expect(section).toContain(`${option} /etc/ovn/`);
+  expect(section.match(/(?<=\.command = \["ssh", )"-F", "\/etc\/ovn\//g)).toHaveLength(2);
+});
+
 function checkOptions(words: readonly string[]): void {
   const known = DAEMON_OPTIONS.map(({ name }) => `--${name}`);
   expect(
