@@ -74,10 +74,12 @@ const RELATION_PATTERN = /^(?:[=!<>]=|[<>])$/;
 const IDENTIFIER_PATTERN = /^[a-z_][\w.]*$/i;
 
 class MatchSyntaxError extends Error {
-  override readonly name = "MatchSyntaxError";
+  override readonly name: string = "MatchSyntaxError";
 }
 
-class MatchDepthError extends MatchSyntaxError {}
+class MatchDepthError extends MatchSyntaxError {
+  override readonly name = "MatchDepthError";
+}
 
 class MatchParser {
   readonly #tokens: readonly string[];
