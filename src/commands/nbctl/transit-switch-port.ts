@@ -1,5 +1,5 @@
 import { parsePortAddresses } from "#core/net/port-addresses";
-import { formatAddress, parseAddress } from "#core/net/prefix";
+import { formatAddress } from "#core/net/prefix";
 import type { AnyRow, CommandContext, CommandHandler, PrerequisiteContext } from "../ctl/command/index.ts";
 import { applySetting, monitorSettingColumns } from "../ctl/common-commands/database/index.ts";
 import { findTable, getColumnText, monitorTable } from "../ctl/lookup/index.ts";
@@ -76,12 +76,10 @@ function findParentSwitch({ txn }: CommandContext, port: AnyRow): AnyRow | undef
   return [...txn.rows(SWITCH)].find((transitSwitch) => getPortUuids(transitSwitch).includes(port._uuid));
 }
 
-/** Validates a port address. Text after the MAC address is not validated. */
+/** Validates a port address. As in OVN, text after a MAC, or after `dynamic` and the start of an IP, is not checked. */
 function isValidPortAddress(address: string): boolean {
   if (["unknown", "dynamic", "router"].includes(address)) return true;
-  const [, ip] = /^dynamic\s+(\S+)$/.exec(address) ?? [];
-  if (ip !== undefined) return parseAddress(ip) !== null;
-  return parsePortAddresses(address) !== null;
+  return /^dynamic\s*[\da-fA-F:.]/.test(address) || parsePortAddresses(address) !== null;
 }
 
 /** Returns each IP address in `addresses` in canonical form, together with its address family. */

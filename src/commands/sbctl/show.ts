@@ -1,5 +1,4 @@
 /** The `show` command, which prints availability zones with their gateways and bound ports. */
-import { isUuid } from "ovsdb-client-ts";
 import { groupByKeys } from "#core/util/group-by";
 import type { AnyRow, CommandContext, CommandHandler } from "../ctl/command/index.ts";
 import { getColumnText, monitorTable, sortRowsBy } from "../ctl/lookup/index.ts";
@@ -18,8 +17,7 @@ export const show: CommandHandler = {
       getColumnText(row, "availability_zone"),
     ]);
     const ports = groupByKeys(context.txn.rows("Port_Binding"), (row) => [portGatewayKey(row)]);
-    for (const zone of sortRowsBy("name", context.txn.rows("Availability_Zone"))) {
-      if (wanted !== undefined && !matchesNameOrUuid(zone, wanted)) continue;
+    for (const zone of selectZones(sortRowsBy("name", context.txn.rows("Availability_Zone")), wanted)) {
       context.print(`availability-zone ${getColumnText(zone, "name")}\n`);
       for (const gateway of sortRowsBy("name", gateways.get(zone._uuid) ?? [])) {
         printGateway(context, gateway);
@@ -30,9 +28,11 @@ export const show: CommandHandler = {
   },
 };
 
-function matchesNameOrUuid(row: AnyRow, id: string): boolean {
-  const uuid = id.toLowerCase();
-  return isUuid(uuid) ? row._uuid === uuid : row.name === id;
+/** Selects a zone by UUID, or else by name. */
+function selectZones(zones: readonly AnyRow[], id: string | undefined): readonly AnyRow[] {
+  if (id === undefined) return zones;
+  const byUuid = zones.filter((zone) => zone._uuid === id.toLowerCase());
+  return byUuid.length > 0 ? byUuid : zones.filter((zone) => zone.name === id);
 }
 
 /**

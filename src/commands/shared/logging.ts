@@ -22,5 +22,5 @@ export function checkSyslogMethod(text: string): string {
 
 /** Returns the path to use when `--log-file` is given without an argument. */
 export function getDefaultLogFile(program: string, environment: Environment): string {
-  return `${environment.OVS_LOGDIR ?? `${getInstallPrefix()}/var/log/openvswitch`}/${program}.log`;
+  return `${environment.OVS_LOGDIR || `${getInstallPrefix()}/var/log/openvswitch`}/${program}.log`;
 }

@@ -14,9 +14,9 @@ export function requireSandboxZone(
   nb = environment.OVN_NB_DB,
   sb = environment.OVN_SB_DB,
 ): void {
-  const { OVN_IC_SANDBOX: sandbox, OVN_RUNDIR: directory = sandbox } = environment;
+  const { OVN_IC_SANDBOX: sandbox, OVN_RUNDIR: directory } = environment;
   // A multi-zone sandbox sets OVN_RUNDIR to its own directory. Any other value selects a zone.
-  if (sandbox === undefined || directory !== sandbox) return;
+  if (sandbox === undefined || (directory || sandbox) !== sandbox) return;
   if (nb !== undefined && sb !== undefined) return;
   throw new CommandError(`no zone selected in sandbox ${sandbox}`, {
     hints: ["prefix the command with in_ZONE, e.g. in_az1 ovn-icctl sync"],

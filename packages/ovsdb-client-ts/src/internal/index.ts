@@ -6,7 +6,7 @@
 
 export { Connection } from "../jsonrpc/connection.ts";
 export { Framer } from "../jsonrpc/framer.ts";
-export { isJsonObject } from "../jsonrpc/json.ts";
+export { checkJsonDepth, isJsonObject } from "../jsonrpc/json.ts";
 export { getPeerCertificates } from "../jsonrpc/peer-certificates.ts";
 export { AnyChange } from "../replica/changes.ts";
 export { matchUuid, readInParts } from "../replica/part-loader.ts";

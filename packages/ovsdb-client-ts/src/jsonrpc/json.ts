@@ -29,12 +29,16 @@ const LONG_DIGITS = new RegExp(`[0-9]{${LONG_INTEGER_DIGITS}}`);
  *   parseJson("[9007199254740993, 1.5]"); // [9007199254740993n, 1.5]
  */
 export function parseJson(text: string): JsonValue {
-  checkDepth(text);
+  checkJsonDepth(text);
   return LONG_DIGITS.test(text) ? parseJsonWithBigInt(text) : parseJsonNative(text);
 }
 
-/** JSON.parse accepts any depth, but JSON.stringify and other functions that walk the result overflow the stack. */
-function checkDepth(text: string): void {
+/**
+ * Checks the nesting of a JSON text. JSON.parse accepts any depth, but functions that walk the result, such as
+ * JSON.stringify, overflow the stack.
+ * @throws RangeError for more than 1000 levels
+ */
+export function checkJsonDepth(text: string): void {
   let depth = 0;
   let isInString = false;
   for (let at = 0; at < text.length; at++) {

@@ -4,7 +4,7 @@
 import type { Stats } from "node:fs";
 import { chmodSync, chownSync, mkdirSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { INPUT_LIMITS, readTextFile } from "ovsdb-client-ts/internal";
+import { checkJsonDepth, INPUT_LIMITS, readTextFile } from "ovsdb-client-ts/internal";
 import type { DoctorReport, Mute } from "#analysis/doctor/index";
 import { applyMutes, DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { CommandError } from "#commands/shared/index";
@@ -77,6 +77,7 @@ export function diagnoseWithMutes(
 /** @throws CommandError on a syntax error */
 function parseJsonFile(path: string, text: string): unknown {
   try {
+    checkJsonDepth(text);
     return JSON.parse(text);
   } catch (error) {
     throw new CommandError(`${path}: ${error instanceof Error ? error.message : error}`);

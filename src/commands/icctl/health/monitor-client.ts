@@ -11,10 +11,10 @@ import { CommandError } from "#commands/shared/index";
 import { toTimeoutMs } from "#commands/shared/seconds";
 import { toPrintable } from "#core/util/printable";
 import { ProblemError } from "#core/util/problem";
-import { readTokenFile } from "#daemon/http-token";
 import type { MonitorSourceOptions } from "./monitor-options.ts";
 import { findGeneratedToken } from "./monitor-token.ts";
 import type { DoctorResults, StatusResults } from "./results.ts";
+import { readTokenFile } from "./token-file.ts";
 
 interface ResultsByCommand {
   readonly status: StatusResults;

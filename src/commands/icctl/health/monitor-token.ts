@@ -23,9 +23,9 @@ import { dirname, join } from "node:path";
 import { INPUT_LIMITS, readTextFile } from "ovsdb-client-ts/internal";
 import { CommandError } from "#commands/shared/index";
 import { describeErrno, getErrno } from "#core/util/system-error";
-import { parseToken } from "#daemon/http-token";
 import { identifyProcess } from "#sandbox/process-identity";
 import { getStateDirectory, SERVICE_DIRECTORY } from "./state-directory.ts";
+import { parseToken } from "./token-file.ts";
 
 const TOKEN_FILE_NAME = "token";
 const TOKEN_BYTES = 32;

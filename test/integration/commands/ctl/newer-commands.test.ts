@@ -100,6 +100,7 @@ test("creates, shows and deletes transit switch ports", async () => {
     ["tsp-add ts1 p1 -- tsp-add other p2", ""],
     ["tsp-set-addr p9 unknown", "p9: switch port name not found"],
     ["tsp-set-addr p0 unknown dynamic router 'dynamic 10.0.0.9'", ""],
+    ["tsp-set-addr p0 'dynamic 10.0.0.1 fd00::1'", ""],
     ["tsp-set-addr p0 10.0.0.1", `10.0.0.1: ${hint}`],
     ["tsp-set-addr p0 'dynamic x'", `dynamic x: ${hint}`],
     ["tsp-set-addr p0 'aa:aa:aa:aa:aa:01 not checked'", ""],

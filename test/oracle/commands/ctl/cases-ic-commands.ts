@@ -89,6 +89,8 @@ export const icCommandCases: readonly CtlCase[] = [
     show ''
     show ${FIXTURE_UUIDS.az1}
     show ${FIXTURE_UUIDS.missing}
+    set Availability_Zone az1 'name="${FIXTURE_UUIDS.missing}"' -- show ${FIXTURE_UUIDS.missing}
+    set Availability_Zone az1 'name="${FIXTURE_UUIDS.az2}"' -- show ${FIXTURE_UUIDS.az2}
     show az
     show az1 az2
     show az1 -- show az2

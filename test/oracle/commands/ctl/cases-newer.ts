@@ -195,6 +195,9 @@ export const newerCases: readonly CtlCase[] = [
     tsp-set-addr sp2 router
     tsp-set-addr sp2 dynamic
     tsp-set-addr sp2 'dynamic 10.0.0.2'
+    tsp-set-addr sp2 'dynamic 10.0.0.1 fd00::1'
+    tsp-set-addr sp2 'dynamic fd00::1 10.0.0.1/24'
+    tsp-set-addr sp2 'dynamic 10.0.0.1 x'
     tsp-set-addr sp2 ''
     tsp-del
     tsp-del sp1

@@ -3,12 +3,13 @@
 import { isatty } from "node:tty";
 import type { GeneratedToken } from "#commands/icctl/health/monitor-token";
 import { loadGeneratedToken, recordAddress } from "#commands/icctl/health/monitor-token";
+import { readTokenFile } from "#commands/icctl/health/token-file";
 import { CommandError, writeEscaped } from "#commands/shared/index";
 import { describeErrno } from "#core/util/system-error";
 import type { HttpRequest } from "#daemon/http-request";
 import type { HttpResponse } from "#daemon/http-server";
 import { isLoopback, textResponse } from "#daemon/http-server";
-import { HttpTokenAuth, readTokenFile } from "#daemon/http-token";
+import { HttpTokenAuth } from "#daemon/http-token";
 
 /** The options of `monitor` that decide the access. */
 export interface WebAccessOptions {
