@@ -39,7 +39,7 @@ try {
   writeFileSync(file, page);
   const browser = await startBrowser();
   try {
-    const viewport = { width: 1440, height: 1150 };
+    const viewport = { width: 1440, height: 1190 };
     const view = await browser.newPage({ viewport, colorScheme: "light", deviceScaleFactor: 1.25 });
     await openTopology(view, file);
     const path = join(root, "docs/topology-overview.png");
