@@ -8,8 +8,9 @@ import { OVN_DATA_DIR } from "#client/test/fixtures/ovn-files";
 import type { Sandbox } from "#sandbox/index";
 import { startSandbox } from "#sandbox/index";
 import { startMonitor } from "#test/harness/icctl/monitor";
-import { programCommand } from "#test/harness/programs/built-programs";
+import { programCommand, programShellCommand } from "#test/harness/programs/built-programs";
 import { createTempDirectory, OVN_ICCTL_COMMAND, ROOT, runProgram } from "#test/harness/programs/ic-daemon";
+import { runOnTerminal } from "#test/harness/programs/terminal";
 
 const MANIFEST = "version: 1\ntransit_switches:\n  ts2: {external_ids: {site: Zürich}}\n";
 const NBCTL = programCommand("ovn-ic-nbctl");
@@ -193,6 +194,16 @@ test("a snapshot passes through a pipe, and creates no file", async () => {
   expect({ status, stdout }).toEqual({ status: 0, stdout: (await icctl("export")).stdout });
   const other = createFile("other.gz", gzipSync("{}\n"));
   expect(await runShell(`icctl export --from - <${other}`)).toMatchObject({ status: 1 });
+});
+
+test("a snapshot is not written to a terminal, unless the output is redirected", async () => {
+  const save = (redirection: string) =>
+    runOnTerminal(`${programShellCommand("ovn-icctl")} snapshot save - ${redirection}; echo status=$?`, env);
+  const refused = await save("");
+  expect(refused).toMatch(/terminal.*status=1\n$/s);
+  // The gzip format starts with this byte.
+  expect(refused).not.toContain("\x1f");
+  expect(await save(">/dev/null")).toMatch(/status=0\n$/);
 });
 
 test("a plan of an unknown version is refused", async () => {

@@ -30,6 +30,12 @@ test.each([
   expect(evaluateMatch(`${link.repeat(20_000)}ip4`, CONTEXT)).toBe(truth);
 });
 
+test("closed parentheses do not count toward the depth limit", () => {
+  const parsed = parseMatch(`${nest(100)} && ${nest(100)}`);
+  expect(parsed.error).toBeNull();
+  expect(evaluateMatch(parsed, CONTEXT)).toBe(true);
+});
+
 test("a string can have any length", () => {
   expect(parseMatch(`inport == "${"a".repeat(20_000_000)}"`).error).toBeNull();
 });

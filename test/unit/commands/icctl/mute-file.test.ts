@@ -1,8 +1,9 @@
-// The permissions of mutes.json.
+// The permissions and the depth limit of mutes.json.
 import { chmodSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { readMutes, writeMuteFile } from "#commands/icctl/files/mute-file";
+import { CommandError } from "#commands/shared/index";
 import { createTempDirectory } from "#test/harness/programs/ic-daemon";
 
 const MUTES = [{ code: "IC0412", row: null, until: null, ids: [] }];
@@ -35,3 +36,16 @@ test.each([
     expect(readMutes(list)).toEqual(MUTES);
   },
 );
+
+test("a list can be nested 1000 levels deep, and no deeper", () => {
+  const list = join(createTempDirectory(), "mutes.json");
+  // An unknown member passes the validation, and is serialized again when the list changes.
+  const readNested = (depth: number) => {
+    const note = JSON.parse("[".repeat(depth - 2) + "]".repeat(depth - 2));
+    writeFileSync(list, JSON.stringify([{ ...MUTES[0], note }]));
+    return readMutes(list);
+  };
+  expect(readNested(1000)).toMatchObject(MUTES);
+  expect(() => readNested(1001)).toThrow(CommandError);
+  expect(() => readNested(1001)).toThrow(list);
+});
