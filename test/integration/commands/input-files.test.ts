@@ -206,6 +206,24 @@ test("a snapshot is not written to a terminal, unless the output is redirected",
   expect(await save(">/dev/null")).toMatch(/status=0\n$/);
 });
 
+test("a plan passes through a pipe, and --out creates no file named -", async () => {
+  const manifest = createFile("m.yaml", MANIFEST);
+  const dryRun = `icctl apply ${manifest} --dry-run`;
+  expect(await runShell(`${dryRun} --json | ${dryRun} --plan -`)).toMatchObject({ status: 2 });
+  expect(await runShell(`echo {} | ${dryRun} --plan -`)).toMatchObject({ status: 1 });
+  const { stdout } = await runShell(`cd ${dirname(manifest)}; ${dryRun} --out -; echo $?; ls`);
+  expect(stdout).toBe("1\nm.yaml\n");
+});
+
+test("the hint for an invalid token does not overwrite the file", async () => {
+  const { status, stderr } = await icctl(
+    "monitor",
+    `--http-token-file=${createFile("wrong.toml", "[ic]\n")}`,
+  );
+  expect(status).toBe(1);
+  expect(stderr).not.toMatch(/hint: .*wrong.toml/);
+});
+
 test("a plan of an unknown version is refused", async () => {
   const plan = JSON.stringify({ ...JSON.parse(await createPlan()), version: 2, digest: undefined });
   expect(await applyPlan(createFile("plan.json", plan))).toMatchObject({

@@ -6,15 +6,16 @@ import { INPUT_LIMITS, isJsonObject } from "ovsdb-client-ts/internal";
 import { CommandError } from "#commands/shared/index";
 import { JSON_OUTPUT_VERSION } from "#commands/shared/json-output";
 import type { ApprovedPlan } from "#operations/pipeline/index";
-import { readInputFile } from "../files/files.ts";
+import { nameInputFile, readInputText } from "../files/files.ts";
 
 /**
- * Reads a plan that was saved with `--out`.
+ * Reads a plan that was saved with `--out`, from a file or from standard input.
  *
  * @throws CommandError if the file does not contain a plan for this command
  */
-export function readPlan(file: string, command: string): ApprovedPlan {
-  const text = readInputFile(file, INPUT_LIMITS.plan);
+export async function readPlan(path: string, command: string): Promise<ApprovedPlan> {
+  const file = nameInputFile(path);
+  const text = await readInputText(path, INPUT_LIMITS.plan);
   const plan = (() => {
     try {
       return parseJson(text);

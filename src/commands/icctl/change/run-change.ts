@@ -10,7 +10,7 @@ import { ProblemError } from "#core/util/problem";
 import { RefusalError } from "#operations/pipeline/execute-change";
 import type { ChangeOptions, ChangeResult, ChangeSession, Verification } from "#operations/pipeline/index";
 import { ChangeError } from "#operations/pipeline/index";
-import { checkOverwrite, writeFileAtomically } from "../files/files.ts";
+import { checkOverwrite, STANDARD_STREAM, writeFileAtomically } from "../files/files.ts";
 import { followMuteFile } from "../files/mute-file.ts";
 import { describeResult, formatVerification, formatWrittenDatabases } from "./format.ts";
 import { readPlan } from "./plan-file.ts";
@@ -52,8 +52,12 @@ export async function runOperation<Result extends ChangeResult>(
 ): Promise<{ readonly result: Result; readonly exitStatus: number }> {
   const { force, allow, dryRun = false, out, overwrite = false, plan: planFile } = options;
   if (out !== undefined && !dryRun) throw new CommandError("--out requires --dry-run");
+  if (out === STANDARD_STREAM)
+    throw new CommandError("--out needs a file", {
+      hints: ["to print the plan instead, use --dry-run --json"],
+    });
   if (out !== undefined) checkOverwrite(out, overwrite);
-  const approvedPlan = planFile === undefined ? undefined : readPlan(planFile, command);
+  const approvedPlan = planFile === undefined ? undefined : await readPlan(planFile, command);
   const expectedDigest = approvedPlan?.digest;
   const reporter = new TerminalReporter(command, options);
   const mutes = followMuteFile(options.config, (line) => printError(`warning: ${line}\n`))();

@@ -54,6 +54,7 @@ const ARCHIVE_SUFFIX = /\.(tar|tgz|gz|xz|bz2|zst|zip)$/;
 
 export function createSnapshotFileError(file: string, { message }: Error): CommandError {
   const hints = ARCHIVE_SUFFIX.test(file) ? ["if this archive contains OVSDB files, unpack it first"] : [];
+  if (file === STANDARD_STREAM) hints.push("pipe the snapshot unchanged; pass an OVSDB file by its name");
   return new CommandError(`${nameInputFile(file)}: ${message}`, { hints });
 }
 

@@ -23,7 +23,8 @@ export function readTokenFile(file: string): string {
   if (token === null)
     throw new DaemonError(
       `${file}: invalid token: expected at least ${MIN_TOKEN_LENGTH} characters without spaces`,
-      { hints: [`openssl rand -hex 32 > ${file}`] },
+      // The file may be another one that was named by mistake, so the hint must not overwrite it.
+      { hints: ["create a token in a new file: openssl rand -hex 32 > NEW_FILE"] },
     );
   return token;
 }

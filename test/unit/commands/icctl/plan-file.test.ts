@@ -8,10 +8,10 @@ import { createTempDirectory } from "#test/harness/programs/ic-daemon";
 
 const PLAN = { version: 1, command: "apply", digest: "0a", steps: [], impact: [], paths: [], errors: [] };
 
-test.each([undefined, null, 1])("a plan whose digest is %s is refused", (digest) => {
+test.each([undefined, null, 1])("a plan whose digest is %s is refused", async (digest) => {
   const file = join(createTempDirectory(), "plan.json");
   writeFileSync(file, JSON.stringify(PLAN));
-  expect(readPlan(file, "apply")).toEqual(PLAN);
+  expect(await readPlan(file, "apply")).toEqual(PLAN);
   writeFileSync(file, JSON.stringify({ ...PLAN, digest }));
-  expect(() => readPlan(file, "apply")).toThrow(CommandError);
+  await expect(readPlan(file, "apply")).rejects.toThrow(CommandError);
 });

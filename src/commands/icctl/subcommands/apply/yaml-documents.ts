@@ -1,7 +1,7 @@
 /** Parses the YAML or JSON documents of a manifest file. */
 
 import { INPUT_LIMITS } from "ovsdb-client-ts/internal";
-import type { Document, Node, Pair, YAMLMap } from "yaml";
+import type { Document, ErrorCode, Node, Pair, YAMLMap } from "yaml";
 import {
   isAlias,
   isCollection,
@@ -27,6 +27,12 @@ export interface YamlDocument {
 /** A manifest needs fewer than 10 levels. */
 const MAX_DEPTH = 100;
 const TOO_DEEP = `nested more than ${MAX_DEPTH} levels deep`;
+/** Replaces the library's messages that refer to its own workings. */
+const MESSAGES: Partial<Record<ErrorCode, string>> = {
+  RESOURCE_EXHAUSTION: TOO_DEEP,
+  NON_STRING_KEY:
+    "a key must be a string; if this is a template variable such as {{ name }}, render the template first",
+};
 /** The size that is charged for each node that an alias repeats, unless its text is longer. */
 const MIN_NODE_BYTES = 16;
 const MERGE_KEY = "<<";
@@ -39,7 +45,8 @@ const MERGE_KEY = "<<";
  */
 export function parseYamlDocuments(text: string, file: string): YamlDocument[] {
   const lineCounter = new LineCounter();
-  const documents = parseAllDocuments(text, {
+  // Concatenated files keep their byte order marks, which the library skips only at the start.
+  const documents = parseAllDocuments(text.replace(/^\ufeff/gm, ""), {
     lineCounter,
     prettyErrors: false,
     stringKeys: true,
@@ -62,9 +69,7 @@ export function parseYamlDocuments(text: string, file: string): YamlDocument[] {
       ...document.warnings.filter(({ code }) => code === "TAG_RESOLVE_FAILED"),
     ];
     if (error !== undefined)
-      throw new CommandError(
-        `${at(error.pos[0])}: ${error.code === "RESOURCE_EXHAUSTION" ? TOO_DEEP : error.message}`,
-      );
+      throw new CommandError(`${at(error.pos[0])}: ${MESSAGES[error.code] ?? error.message}`);
     if (isMissing(document.contents)) return [];
     normalizer.normalize(document);
     return { value: document.toJS(), locate: (path: readonly string[]) => at(findOffset(document, path)) };

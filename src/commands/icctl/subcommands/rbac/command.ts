@@ -4,7 +4,7 @@ import { Command, InvalidArgumentError } from "commander";
 import { INPUT_LIMITS } from "ovsdb-client-ts/internal";
 import type { QueryOptions, WriteOptions } from "#commands/icctl/change/options";
 import { addConfirmOptions, addQueryOptions } from "#commands/icctl/change/options";
-import { readInputFile, writeFileAtomically } from "#commands/icctl/files/files";
+import { readInputFile, readInputText, writeFileAtomically } from "#commands/icctl/files/files";
 import { getConnections } from "#commands/shared/databases/connections";
 import { selectDeployment } from "#commands/shared/databases/endpoints";
 import { writeEscaped } from "#commands/shared/index";
@@ -93,6 +93,6 @@ async function runStatus(options: QueryOptions): Promise<number> {
 }
 
 async function runSchema(file: string): Promise<number> {
-  writeEscaped(1, extendSchemaFile(readInputFile(file, INPUT_LIMITS.schema), file));
+  writeEscaped(1, extendSchemaFile(await readInputText(file, INPUT_LIMITS.schema), file));
   return EXIT_STATUS.ok;
 }

@@ -29,6 +29,11 @@ test.each([
   ["a quoted merge key as a name", "'<<': 1", [{ "<<": 1 }]],
   ["the latest anchor of a name", "- &l [&a 1]\n- &a 2\n- *l\n- *a", [[[1], 2, [1], 2]]],
   ["the text of a number through an alias", "- &a 010\n- *a", [["010", "010"]]],
+  [
+    "concatenated files with byte order marks",
+    "a: 1\n---\n\ufeffb: 2\r\n\ufeff---\r\nc: 3",
+    [{ a: 1 }, { b: 2 }, { c: 3 }],
+  ],
   ["a core tag", "a: !!str 5", [{ a: "5" }]],
   ["an explicit null", "options: {a: null}", [{ options: { a: null } }]],
 ])("reads %s", (_, text, expected) => {
@@ -48,6 +53,7 @@ test.each([
   ["an unknown tag", "a: 1\nb: !include x", "f:2:4"],
   ["a tag of YAML 1.1", "a: !!binary aGk=", "f:1:4"],
   ["an error in a later document", "a: 1\n---\nb: [", "f:3:"],
+  ["a template variable", "a: {{ name }}", "template"],
   ["a duplicate key", "a: 1\na: 2", "f:2:1"],
   ["an unknown alias", "a: *b", "f:1:4"],
   ["the alias of another document", "a: &b 1\n---\na: *b", "f:3:4"],
