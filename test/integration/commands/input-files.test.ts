@@ -1,4 +1,5 @@
 // Every kind of input file, as editors save it, and as a wrong path supplies it. The smoke tests repeat this file.
+import { X509Certificate } from "node:crypto";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { gzipSync } from "node:zlib";
@@ -181,6 +182,20 @@ test.each([
   });
 });
 
+test("--keep-going continues after a line that is not UTF-8", async () => {
+  const result = await runShell(
+    "printf '# Z\\xfcrich\\nget IC_NB_Global . _uuid\\n' | nbctl --batch=- --keep-going",
+  );
+  expect(result).toMatchObject({ status: 1, stdout: expect.stringMatching(/^[0-9a-f-]{36}\n$/) });
+});
+
+test("a CA bundle can have a BOM before each certificate, and a DER file is refused as such", async () => {
+  const bundle = [env.OVN_IC_CERTIFICATE_az1, env.OVN_IC_CA_CERT].map((file) => `\ufeff${read(file)}`);
+  expect(await connectWithTls("ca-cert", createFile("ca.pem", bundle.join("")))).toMatchObject({ status: 0 });
+  const der = createFile("ca.der", new X509Certificate(read(env.OVN_IC_CA_CERT)).raw);
+  expect((await connectWithTls("ca-cert", der)).stderr).toContain(`${der} contains no certificate`);
+});
+
 test("a batch line can be longer than any command line", async () => {
   const file = createFile("batch", `find Transit_Switch name=${"x".repeat(7 * 2 ** 20)}\n`);
   expect(await runProgram([...NBCTL, `--batch=${file}`], env)).toEqual({ status: 0, stdout: "", stderr: "" });
@@ -204,6 +219,14 @@ test("a snapshot is not written to a terminal, unless the output is redirected",
   // The gzip format starts with this byte.
   expect(refused).not.toContain("\x1f");
   expect(await save(">/dev/null")).toMatch(/status=0\n$/);
+});
+
+test("a snapshot is not read from a terminal, where a pasted hint would wait for it", async () => {
+  const output = await runOnTerminal(
+    `${programShellCommand("ovn-icctl")} doctor --from=-; echo status=$?`,
+    env,
+  );
+  expect(output).toMatch(/terminal.*status=1\n$/s);
 });
 
 test("a plan passes through a pipe, and --out creates no file named -", async () => {

@@ -19,7 +19,7 @@ export const INPUT_LIMITS = {
   batchLine: 32 * MIB,
   manifest: 16 * MIB,
   transaction: 64 * MIB,
-  plan: 100 * MIB,
+  plan: 64 * MIB,
   snapshot: 1024 * MIB,
 } as const;
 
@@ -78,14 +78,19 @@ export function readTextFile(file: string | number, maxBytes: number): string {
 }
 
 /**
- * Reads a PEM file without its byte order mark, which not every TLS library skips. The text around the PEM blocks
+ * Reads a PEM file without its byte order marks, which not every TLS library skips. The text around the PEM blocks
  * can have any encoding.
  *
  * @throws InputError, or the file system's error
  */
 export function readPemFile(file: string): Buffer {
-  const bytes = readBytes(file, INPUT_LIMITS.pem);
-  return bytes.toString("hex", 0, 3) === "efbbbf" ? bytes.subarray(3) : bytes;
+  // Latin-1 maps each byte to itself. A bundle of concatenated files has a mark before each of them.
+  return Buffer.from(
+    readBytes(file, INPUT_LIMITS.pem)
+      .toString("latin1")
+      .replace(/^\xef\xbb\xbf/gm, ""),
+    "latin1",
+  );
 }
 
 function readBytes(file: string | number, maxBytes: number): Buffer {

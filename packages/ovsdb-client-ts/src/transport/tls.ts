@@ -195,7 +195,8 @@ function readCa(peer: string, file: string): Buffer {
 /** Parses the first certificate in a file. */
 function parseCertificate(peer: string, what: string, file: string, pem: Buffer): X509Certificate {
   return parsePem(
-    () => new X509Certificate(pem),
+    // As bytes, a DER file would pass here, although the TLS library accepts only PEM.
+    () => new X509Certificate(pem.toString()),
     () => throwTlsError(peer, `the ${what} file ${file} contains no certificate`),
   );
 }

@@ -16,7 +16,7 @@ import { buildOptionTable, parseBatchOptions, parseCommands } from "../command-l
 import type { OutputWriter, ParsedCommandLine } from "../run/index.ts";
 import { connectToDatabase, executeCommandLine, ReplicaCache } from "../run/index.ts";
 import type { InputLine } from "./batch/input.ts";
-import { BatchInputError, formatInputName, readLines } from "./batch/input.ts";
+import { BatchInputError, decodeLine, formatInputName, readLines } from "./batch/input.ts";
 import { splitShellWords } from "./batch/shell-words.ts";
 import { runOneShot } from "./one-shot.ts";
 
@@ -83,9 +83,10 @@ class BatchRunner {
   }
 
   /** Runs one input line. On failure, reports the error and returns false. */
-  async run({ number, text }: InputLine): Promise<boolean> {
+  async run(line: InputLine): Promise<boolean> {
+    const { number } = line;
     try {
-      const words = splitBatchLine(text);
+      const words = splitBatchLine(line);
       const commands = this.#parse(words);
       if (commands.length > 0) await this.#execute({ ...this.#context, commands, words });
     } catch (error) {
@@ -106,7 +107,7 @@ class BatchRunner {
     try {
       for await (const line of lines) {
         number = line.number;
-        for (const command of this.#parse(splitBatchLine(line.text))) {
+        for (const command of this.#parse(splitBatchLine(line))) {
           commands.push(command);
           numbers.push(number);
         }
@@ -166,7 +167,8 @@ class BatchRunner {
   }
 }
 
-function splitBatchLine(text: string): string[] {
+function splitBatchLine(line: InputLine): string[] {
+  const text = decodeLine(line);
   if (text.includes("\0")) throw new CommandError("line contains a NUL character");
   return splitShellWords(text);
 }

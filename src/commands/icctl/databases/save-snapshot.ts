@@ -62,8 +62,7 @@ export async function saveSnapshot(
   const also = reports === undefined ? "" : `, ${reports.size} reports (${[...reports.keys()].join(", ")})`;
   const summary = `${successfulDumps.length} databases${also}, ${Math.ceil(bytes.length / 1024)} KiB\n`;
   if (isStream) {
-    writeStdio(1, bytes);
-    writeEscaped(2, `ovn-icctl ${command}: ${summary}`);
+    if (writeStdio(1, bytes)) writeEscaped(2, `ovn-icctl ${command}: ${summary}`);
   } else {
     writeFileAtomically(file, bytes);
     print(`${toPrintable(file)}: ${summary}`);

@@ -32,7 +32,11 @@ export async function readSnapshotFile(file: string, loader?: IncrementalLoader)
 }
 
 /** Reads a snapshot file, or standard input for "-". Any other file is refused after its first bytes. @throws CommandError */
-export function readSnapshotBytes(file: string): Promise<Buffer> {
+export async function readSnapshotBytes(file: string): Promise<Buffer> {
+  if (file === STANDARD_STREAM && process.stdin.isTTY)
+    throw new CommandError("cannot read a snapshot from a terminal", {
+      hints: ["pipe the snapshot into the command, or name its file instead of -"],
+    });
   let start = Buffer.alloc(0);
   return readInputBytes(file, INPUT_LIMITS.snapshot, (chunk) => {
     if (start.length >= SNAPSHOT_START_BYTES) return;

@@ -7,10 +7,19 @@ import { BoundedBuffer, decodeText, INPUT_LIMITS, InputError } from "ovsdb-clien
 import { CommandError } from "#commands/shared/index";
 import { describeErrno } from "#core/util/system-error";
 
-/** An input line and its 1-based line number. The text does not include the line terminator. */
+/** An input line without its LF, and its 1-based line number. */
 export interface InputLine {
   readonly number: number;
-  readonly text: string;
+  readonly bytes: Buffer;
+}
+
+/** Returns the text of a line, without a final CR. @throws CommandError if the line is not UTF-8 */
+export function decodeLine({ bytes }: InputLine): string {
+  try {
+    return decodeText(bytes).replace(/\r$/, "");
+  } catch (cause) {
+    throw new CommandError(`could not be read (${describeErrno(cause)})`, { cause });
+  }
 }
 
 /** Returns the name of the input for use in messages. */
@@ -24,8 +33,8 @@ const NEWLINE = 0x0a;
  * Reads the lines of a file, which end with LF or CRLF. If the file name is "-", reads stdin.
  *
  * @param isTransaction reads the whole input first, because a single transaction must fit into memory
- * @throws CommandError if the input cannot be read, is not UTF-8, or exceeds a limit.
- * @example for await (const { number, text } of readLines("-", false)) console.log(number, text);
+ * @throws CommandError if the input cannot be read, or exceeds a limit.
+ * @example for await (const line of readLines("-", false)) console.log(decodeLine(line));
  */
 export async function* readLines(
   file: string,
@@ -33,7 +42,7 @@ export async function* readLines(
 ): AsyncGenerator<InputLine, void, void> {
   let number = 0;
   const line = new BoundedBuffer(INPUT_LIMITS.batchLine);
-  const takeLine = (): InputLine => ({ text: decodeText(line.take()).replace(/\r$/, ""), number: number++ });
+  const takeLine = (): InputLine => ({ bytes: line.take(), number: number++ });
   try {
     const input: AsyncIterable<Buffer> = file === "-" ? process.stdin : createReadStream(file);
     const chunks = isTransaction ? [await readWhole(input)] : input;
