@@ -48,7 +48,7 @@ done
 list_files() {
   find "$1" -name '*.long.test.ts'
   printf 'env.%s\n' "${counts[@]%=*}" |
-    grep -rlF -e 'selectReleases(' -e 'scaleRounds(' -e RUNS_ALL_COMBINATIONS -f - --include='*.test.ts' "$1"
+    grep -rlF -e 'selectReleases(' -e 'scaleRounds(' -e 'sampleCases(' -e RUNS_ALL_COMBINATIONS -f - --include='*.test.ts' "$1"
 }
 
 files=()

@@ -4,3 +4,12 @@
  * contains the name of this constant.
  */
 export const RUNS_ALL_COMBINATIONS = process.env.OVSDB_TEST_ALL_COMBINATIONS === "1";
+
+/**
+ * Returns every fourth case, or all of them in `npm run test:long`. Use it where a test combines a table with a
+ * further condition, and another test already runs the whole table. `OVSDB_TEST_SEED` selects another quarter.
+ */
+export function sampleCases<T>(cases: readonly T[]): T[] {
+  const seed = Number(process.env.OVSDB_TEST_SEED ?? 1);
+  return cases.filter((_, index) => RUNS_ALL_COMBINATIONS || (index + seed) % 4 === 0);
+}

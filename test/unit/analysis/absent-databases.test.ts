@@ -7,6 +7,7 @@ import { createAbsentDatabase } from "#deployment/state/database-dump";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
+import { sampleCases } from "#test/harness/combinations";
 import { CASES } from "./doctor/cases/all.ts";
 import { addVms } from "./trace/fixtures.ts";
 
@@ -52,32 +53,36 @@ function compareFindings(name: string, code: string, partial: DoctorReport, comp
   expect.soft(hidden.map(describe), `hidden ${name}`).toEqual([]);
 }
 
-test.each(CASES)("absent IC databases add no finding and no loss to $code (case %$)", ({ code, mutate }) => {
-  let fixture = new DeploymentFixture();
-  mutate(fixture);
-  // Only networks with a switch have paths. Some cases add the VMs themselves.
-  if (!fixture.has("az1.nb", "Logical_Switch_Port", "vm1")) {
-    fixture = addVms(new DeploymentFixture(), SWITCH_KEY);
+test.each(sampleCases(CASES))(
+  "absent IC databases add no finding and no loss to $code (case %$)",
+  ({ code, mutate }) => {
+    let fixture = new DeploymentFixture();
     mutate(fixture);
-  }
-  const complete = new DeploymentState(fixture.dumps);
-  const expected = runChecks(complete, DOCTOR_CHECKS);
-  const isFailed = hasError(expected);
-  for (const [name, dumps] of Object.entries(listPartialSets(fixture.dumps))) {
-    const partial = new DeploymentState(dumps);
-    const reports = [
-      runChecks(partial, DOCTOR_CHECKS, { baseline: complete }),
-      runChecks(complete, DOCTOR_CHECKS, { baseline: partial }),
-    ] as const;
-    if (dumps.zones.length === complete.dumps.zones.length) compareFindings(name, code, reports[0], expected);
-    const added = reports
-      .flatMap(({ findings }) => findings)
-      .filter(({ severity, grade }) => !isFailed && (severity === "error" || grade !== undefined));
-    expect
-      .soft(
-        added.map(({ text }) => text),
-        name,
-      )
-      .toEqual([]);
-  }
-});
+    // Only networks with a switch have paths. Some cases add the VMs themselves.
+    if (!fixture.has("az1.nb", "Logical_Switch_Port", "vm1")) {
+      fixture = addVms(new DeploymentFixture(), SWITCH_KEY);
+      mutate(fixture);
+    }
+    const complete = new DeploymentState(fixture.dumps);
+    const expected = runChecks(complete, DOCTOR_CHECKS);
+    const isFailed = hasError(expected);
+    for (const [name, dumps] of Object.entries(listPartialSets(fixture.dumps))) {
+      const partial = new DeploymentState(dumps);
+      const reports = [
+        runChecks(partial, DOCTOR_CHECKS, { baseline: complete }),
+        runChecks(complete, DOCTOR_CHECKS, { baseline: partial }),
+      ] as const;
+      if (dumps.zones.length === complete.dumps.zones.length)
+        compareFindings(name, code, reports[0], expected);
+      const added = reports
+        .flatMap(({ findings }) => findings)
+        .filter(({ severity, grade }) => !isFailed && (severity === "error" || grade !== undefined));
+      expect
+        .soft(
+          added.map(({ text }) => text),
+          name,
+        )
+        .toEqual([]);
+    }
+  },
+);

@@ -5,6 +5,7 @@ import { analyzeReachability } from "#analysis/reachability/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 import { listLossDisagreements } from "#test/harness/analysis/loss-agreement";
+import { sampleCases } from "#test/harness/combinations";
 import { CASES } from "./doctor/cases/all.ts";
 import { addVms } from "./trace/fixtures.ts";
 
@@ -22,7 +23,7 @@ test("the baseline of the cases has working paths", () => {
   ]);
 });
 
-test.each(CASES)(
+test.each(sampleCases(CASES))(
   "snapshot diff, --baseline, the monitor and trace agree about $code (case %$)",
   ({ code, mutate }) => {
     const applyTo = (fixture: DeploymentFixture) => {

@@ -5,6 +5,7 @@ import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import type { PlatformName } from "#sandbox/layouts/index";
 import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
+import { sampleCases } from "#test/harness/combinations";
 import { CASES } from "./cases/all.ts";
 import { PlatformFixture } from "./platform-fixtures.ts";
 
@@ -150,7 +151,7 @@ describe.each(PLATFORMS)("%s", (platform) => {
     expect({ findings, skipped }).toEqual({ findings: [], skipped: [] });
   });
 
-  for (const { id, code, mutate } of NUMBERED_CASES) {
+  for (const { id, code, mutate } of sampleCases(NUMBERED_CASES)) {
     const isListed = ({ ids, platforms }: SilentCases) => ids.includes(id) && platforms.includes(platform);
     const silent = NOT_APPLICABLE.find(isListed);
     if (silent === undefined) {

@@ -8,6 +8,7 @@ import { countByVerdict } from "#analysis/paths/summary";
 import { getShownState } from "#analysis/status/status";
 import { buildDoctorResults } from "#commands/icctl/health/results";
 import { buildDeployment } from "#test/harness/analysis/fixture-mutations";
+import { sampleCases } from "#test/harness/combinations";
 import { expectJsonDefinition } from "#test/harness/json-output";
 import { CASES } from "../doctor/cases/all.ts";
 import {
@@ -55,7 +56,7 @@ test.each(CASES)(
 );
 
 describe.each(["icNb", "icSb"] as const)("without %s", (database) => {
-  test.each(CASES)(
+  test.each(sampleCases(CASES))(
     "a monitor agrees with a direct read for $code at its start, after the outage, and in the next (case %$)",
     ({ mutate }) => {
       const deployment = buildDeployment(mutate);
