@@ -1,6 +1,7 @@
 /** Control socket client, equivalent to `ovs-appctl -t SOCKET COMMAND` (ovs-appctl(8)). */
 import { connect } from "node:net";
 import { getSystemErrorMap } from "node:util";
+import { upperFirst } from "#core/util/upper-first";
 import { JsonStreamParser } from "./json-stream-parser.ts";
 
 export type UnixctlReply = { readonly result: string } | { readonly error: string };
@@ -54,5 +55,5 @@ function parseReply(reply: unknown): UnixctlReply {
 export function strerror(error: Error): string {
   if (!("code" in error)) return error.message;
   const text = [...getSystemErrorMap().values()].find(([name]) => name === error.code)?.[1];
-  return text === undefined ? error.message : text.charAt(0).toUpperCase() + text.slice(1);
+  return text === undefined ? error.message : upperFirst(text);
 }

@@ -306,6 +306,20 @@ export function describePortRouter(port: TopologyPort): string {
   return port.neutronName ? `${router} (${port.neutronName})` : router;
 }
 
+/** Returns a key that is equal for the ports of one router. A port whose router is unknown has its own key. */
+export function getPortRouterKey(port: TopologyPort): string {
+  return JSON.stringify([port.zone, getRouterReference(port) ?? port.name]);
+}
+
+/** Collects the findings of the transit datapaths that have a fault of their own, for lookups of `TopologyCause.finding`. */
+export function collectFaultFindings(transits: readonly TransitDatapath[]): ReadonlySet<number | undefined> {
+  return new Set(
+    transits
+      .flatMap((transit) => (transit.fault ? [transit, ...transit.ports] : []))
+      .flatMap(({ findings }) => findings),
+  );
+}
+
 /** Returns a lookup for the state of a transit datapath. A new one is unknown until the monitor has evaluated it. */
 export function indexTransitStates(tenants: readonly TopologyTenant[]) {
   const states = new Map(tenants.map(({ kind, name, verdict }) => [`${kind} ${name}`, verdict.state]));

@@ -3,6 +3,7 @@ import { listNextSteps } from "../status/next-steps.ts";
 import type { DeploymentStatus, ZoneStatus } from "../status/status.ts";
 import { listVerdictSubjects, summarizeStatus } from "../status/verdict.ts";
 import type { TopologyCause, TopologyZone, TransitDatapath } from "./model.ts";
+import { collectFaultFindings } from "./model.ts";
 
 /**
  * Returns the headline and the next steps for a zone and the transit datapaths on which it has ports. The headline
@@ -27,11 +28,7 @@ export function summarizeZone(
   const affecting = causes.filter(({ affectedZones }) => affectedZones.includes(zone.zone));
   const atFault = affecting.flatMap(({ zones }) => zones);
   const others = status.zones.filter((other) => other !== zone && atFault.includes(other.zone));
-  const ofTenants = new Set<number | undefined>(
-    attached
-      .flatMap((transit) => (transit.fault ? [transit, ...transit.ports] : []))
-      .flatMap(({ findings }) => findings),
-  );
+  const ofTenants = collectFaultFindings(attached);
   const located = causes.flatMap(({ zones, finding }) => (ofTenants.has(finding) ? zones : []));
   return {
     text: formatHeadline(own, zone, [...new Set([...atFault, ...located])].sort()),

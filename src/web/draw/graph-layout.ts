@@ -1,6 +1,6 @@
 import type { DrawingLabel } from "#analysis/topology/labels";
 import { labelGateways, labelName } from "#analysis/topology/labels";
-import { getRouterReference } from "#analysis/topology/model";
+import { getPortRouterKey } from "#analysis/topology/model";
 import { isPortBound } from "#analysis/topology/port-gateways";
 import { groupByKeys } from "#core/util/group-by";
 import type { LinkStatus } from "../model/link-status.ts";
@@ -178,9 +178,7 @@ class RouterColumn {
   constructor(index: TopologyIndex, ports: readonly AttachedPort[], dimensions: CardDimensions) {
     this.#topologyIndex = index;
     this.#dimensions = dimensions;
-    this.#routers = groupByKeys(ports, ({ port }) => [
-      JSON.stringify([port.zone, getRouterReference(port) ?? port.name]),
-    ]);
+    this.#routers = groupByKeys(ports, ({ port }) => [getPortRouterKey(port)]);
     const heights = [...this.#routers.values()].map((own) => this.#computeCardHeight(own));
     this.height = heights.reduce((sum, height) => sum + height + CARD_GAP_PX, -CARD_GAP_PX);
   }

@@ -1,4 +1,5 @@
 import type { TopologyCause, TopologyZone } from "#analysis/topology/model";
+import { collectFaultFindings } from "#analysis/topology/model";
 import { renderFindings } from "../components/findings.ts";
 import { renderGatewayTable } from "../components/gateways.ts";
 import { renderComponentTable } from "../components/liveness.ts";
@@ -66,13 +67,8 @@ function summarizeZone(
   { name, state, nextSteps }: TopologyZone,
 ): Pick<WebView, "state" | "summary"> {
   const transits = index.getPorts(name).map(({ transit }) => transit);
-  const listFindings = (own: typeof index.topology.transits) =>
-    new Set<number | undefined>(
-      own
-        .flatMap((transit) => (transit.fault ? [transit, ...transit.ports] : []))
-        .flatMap(({ findings }) => findings),
-    );
-  const [ofTenants, ofAllTenants] = [listFindings(transits), listFindings(index.topology.transits)];
+  const ofTenants = collectFaultFindings(transits);
+  const ofAllTenants = collectFaultFindings(index.topology.transits);
   const isOwn = ({ zones, finding }: TopologyCause) =>
     zones.includes(name) || ofTenants.has(finding) || (zones.length === 0 && !ofAllTenants.has(finding));
   const causes = index.topology.causes.filter((cause) => isOwn(cause) || cause.affectedZones.includes(name));

@@ -2,6 +2,7 @@
  * Runs Debian's headless Chromium shell. Compared with the full browser, this shell reduces the test run time
  * by about a third.
  */
+import { createRequire } from "node:module";
 import type { Browser, Page } from "playwright-core";
 import { chromium } from "playwright-core";
 
@@ -17,4 +18,18 @@ export function startBrowser(): Promise<Browser> {
 export async function openTopology(page: Page, file: string, hash = ""): Promise<void> {
   await page.goto(`file://${file}${hash}`);
   await page.locator("h1").waitFor();
+}
+
+/**
+ * Lists the accessibility violations that axe finds in a page, or in the elements of a selector. The page's context
+ * must bypass the Content Security Policy.
+ */
+export async function listAccessibilityViolations(page: Page, selector?: string): Promise<string[]> {
+  if (!(await page.evaluate(() => "axe" in globalThis)))
+    await page.addScriptTag({ path: createRequire(import.meta.url).resolve("axe-core") });
+  return page.evaluate(async (selector) => {
+    const axe: typeof import("axe-core") = Reflect.get(globalThis, "axe");
+    const { violations } = await (selector === undefined ? axe.run() : axe.run(selector));
+    return violations.flatMap(({ id, nodes }) => nodes.map(({ html }) => `${id}: ${html}`));
+  }, selector);
 }

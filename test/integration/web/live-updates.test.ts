@@ -1,6 +1,5 @@
 // The live web UI of `ovn-icctl monitor`: updates in the browser, the HTTP API and authentication.
 import { writeFileSync } from "node:fs";
-import { createRequire } from "node:module";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import type { Sandbox } from "#sandbox/index";
@@ -14,7 +13,7 @@ import {
   runProgram,
 } from "#test/harness/programs/ic-daemon";
 import { waitUntil } from "#test/harness/wait";
-import { startBrowser } from "#test/harness/web/browser";
+import { listAccessibilityViolations, startBrowser } from "#test/harness/web/browser";
 import { startTestSandbox, startTwoSyncedZones } from "#test/harness/zones/zones";
 
 /** Starts the controller of zone az1. */
@@ -69,12 +68,7 @@ test("shows changes and errors in the browser without re-rendering unaffected vi
   await sandbox.run("ovn-nbctl", ["lrp-set-enabled", "lr1-ts1", "enabled"], "az1");
   await waitForEvent("no longer reported: IC0412 az1");
 
-  await page.addScriptTag({ path: createRequire(import.meta.url).resolve("axe-core") });
-  const violations = await page.evaluate(async () => {
-    const { axe } = globalThis as unknown as { axe: typeof import("axe-core") };
-    return (await axe.run()).violations.map(({ id, nodes }) => `${id}: ${nodes[0]?.html}`);
-  });
-  expect(violations).toEqual([]);
+  expect(await listAccessibilityViolations(page)).toEqual([]);
 
   // An open page does not keep the monitor from exiting, and recovers after a restart.
   expect(await monitor.stop()).toBe(0);

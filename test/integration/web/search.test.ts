@@ -1,6 +1,5 @@
 // The search box of the web UI, on exported files and on the live page, and its agreement with `trace`.
 import { writeFileSync } from "node:fs";
-import { createRequire } from "node:module";
 import { join } from "node:path";
 import type { Browser, BrowserContextOptions, Locator, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
@@ -20,7 +19,7 @@ import {
 } from "#test/harness/programs/ic-daemon";
 import { writeNewestSchemas } from "#test/harness/schemas/newest";
 import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
-import { openTopology, startBrowser } from "#test/harness/web/browser";
+import { listAccessibilityViolations, openTopology, startBrowser } from "#test/harness/web/browser";
 import { startTwoZones } from "#test/harness/zones/zones";
 
 /** More tenants than the list shows at first. */
@@ -123,12 +122,7 @@ describe("tenants with equal addresses, of which t2 has failed", () => {
       "network | 10.2.0.0/24 | ts-t1 · az2/vpc-t1 | 1 path reachable",
     ]);
     expect(await readNotes(page)).toContain("not to one VM");
-    await page.addScriptTag({ path: createRequire(import.meta.url).resolve("axe-core") });
-    const violations = await page.evaluate(async () => {
-      const { axe } = globalThis as unknown as { axe: typeof import("axe-core") };
-      return (await axe.run("header")).violations.map(({ id, nodes }) => `${id}: ${nodes[0]?.html}`);
-    });
-    expect(violations).toEqual([]);
+    expect(await listAccessibilityViolations(page, "header")).toEqual([]);
     await page.getByRole("option", { name: `Show ${TENANTS - results.length} more results` }).click();
     expect(new Set(await listResults(page)).size).toBe(TENANTS);
   });

@@ -1,6 +1,5 @@
 // Browser tests for the page that `ovn-icctl topology --format html` generates.
 import { writeFileSync } from "node:fs";
-import { createRequire } from "node:module";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { Browser, BrowserContextOptions, Page } from "playwright-core";
@@ -9,7 +8,7 @@ import { RUNS_ALL_COMBINATIONS } from "#test/harness/combinations";
 import { useDemoDeployment } from "#test/harness/icctl/shared-demo-deployment";
 import { OVN_IC_COMMAND, runProgram } from "#test/harness/programs/ic-daemon";
 import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
-import { startBrowser } from "#test/harness/web/browser";
+import { listAccessibilityViolations, startBrowser } from "#test/harness/web/browser";
 
 const demoDeployment = useDemoDeployment();
 const file = () => join(demoDeployment.directory, "topology.html");
@@ -306,15 +305,9 @@ describe.each(["light", "dark"] as const)("%s", (colorScheme) => {
     const options = { colorScheme, viewport: { width, height: 900 } };
     // Bypass the CSP so that axe can be injected.
     const page = await openView("", { ...options, bypassCSP: true });
-    await page.addScriptTag({ path: createRequire(import.meta.url).resolve("axe-core") });
     for (const hash of VIEWS) {
       await navigate(page, hash);
-      const violations = await page.evaluate(async () => {
-        const { axe } = globalThis as unknown as { axe: typeof import("axe-core") };
-        const results = await axe.run();
-        return results.violations.flatMap(({ id, nodes }) => nodes.map(({ html }) => `${id}: ${html}`));
-      });
-      expect(violations, hash).toEqual([]);
+      expect(await listAccessibilityViolations(page), hash).toEqual([]);
     }
   });
 });

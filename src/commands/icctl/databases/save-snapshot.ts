@@ -26,8 +26,8 @@ export interface SnapshotContents {
 }
 
 /**
- * Saves all readable databases to a file, atomically, or to standard output for "-". If a configured database is unreadable, an existing file
- * is not replaced.
+ * Saves all readable databases to a file, atomically, or to standard output for "-". If a configured database is
+ * unreadable, an existing file is not replaced.
  *
  * @param command the subcommand's name, for messages
  * @param prepare returns the dumps and the additional reports to store; by default, the unchanged dumps

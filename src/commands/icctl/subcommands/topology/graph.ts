@@ -6,7 +6,7 @@ import { isPortBound } from "#analysis/topology/index";
 import type { DrawingLabel } from "#analysis/topology/labels";
 import { labelGateways, labelName, labelWithState } from "#analysis/topology/labels";
 import type { HealthState } from "#analysis/topology/model";
-import { describePortRouter, getRouterReference, indexTransitStates } from "#analysis/topology/model";
+import { describePortRouter, getPortRouterKey, indexTransitStates } from "#analysis/topology/model";
 import { escapeControlChars } from "#core/util/printable";
 
 /** A router, or a port whose router is unknown. */
@@ -63,7 +63,7 @@ export function buildRenderGraph({ zones, transits, tenants }: Topology): Render
   const nodes = transits.map(({ kind, name, ports }, i): GraphTransitNode => {
     const to = `t${i}`;
     for (const port of ports) {
-      const key = JSON.stringify([port.zone, getRouterReference(port) ?? port.name]);
+      const key = getPortRouterKey(port);
       const label = formatLabel(labelName(describePortRouter(port)));
       const node = routers.get(key) ?? { id: `r${routers.size}`, label, zone: port.zone };
       routers.set(key, node);
