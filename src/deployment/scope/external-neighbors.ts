@@ -1,16 +1,15 @@
 /** Finds the routers on an external network that own an address which the selected rows use. */
 
-import { groupByKeys, isLearnedRoute, memoizeByIdentity, networkKey } from "#core/model/index";
+import { isLearnedRoute, networkKey } from "#core/model/index";
 import { isOnPortNetwork } from "#core/model/routing/next-hops";
 import { hostKeys } from "#core/net/port-addresses";
 import { formatAddress, parseAddress } from "#core/net/prefix";
 import { listVipPrefixes, parseVip, splitBackends } from "#core/net/vips";
-import { ROUTER_PORT_OPTION } from "#core/schema/keys/index";
-import type { LoadBalancer, LogicalRouter, LogicalRouterPort, LogicalSwitch } from "#core/schema/nb";
+import type { LoadBalancer, LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import { selectDistinct } from "#core/util/group-by";
 import type { DomainSelector } from "../state/deployment-scope.ts";
+import type { ExternalNetwork } from "./external-network.ts";
 import type { ScopedZone } from "./scoped-zone.ts";
-import { listExternalPorts } from "./scoped-zone.ts";
 
 /**
  * Lists the unselected router ports on a zone's external networks whose router owns an address that the
@@ -18,14 +17,14 @@ import { listExternalPorts } from "./scoped-zone.ts";
  */
 export function* listExternalNeighbors(
   zone: ScopedZone,
+  externalNetworks: readonly ExternalNetwork[],
   allZones: readonly ScopedZone[],
   { endpoints = [], isInterconnection }: DomainSelector,
 ): Generator<LogicalRouterPort> {
-  const isSelected = (port: LogicalRouterPort) => zone.nb.isSelected("Logical_Router_Port", port);
-  const networks = zone.nb
-    .listSelectedIn("Logical_Switch")
-    .map((row) => listRouterPorts(zone, row))
-    .filter((ports) => !ports.every(isSelected));
+  const networks = externalNetworks.flatMap((network) => {
+    const selected = network.listSelectedRouterPorts(zone);
+    return selected === null ? [] : { network, selected };
+  });
   if (networks.length === 0) return;
   const keys = hostKeys([
     ...endpoints.map((text) => text.replace(/^[^/]+\//, "")),
@@ -35,33 +34,17 @@ export function* listExternalNeighbors(
   // A server cannot search the keys of `vips`, so that requires the whole table. Other searches use the load
   // balancers that were already read, which in the `monitor` command are those of the search for the interconnection.
   if (isInterconnection || endpoints.length > 0) zone.nb.listAll("Load_Balancer");
-  for (const ports of networks) {
-    const subnetPorts = selectDistinct(ports.filter(isSelected), (port) =>
-      port.networks.map(networkKey).join(),
-    );
-    // A server cannot search `networks` for an address, because the prefix length and the IPv6 notation can vary.
-    const others = groupByKeys(
-      ports.filter((port) => !isSelected(port)),
-      getPortKeys,
-    );
+  for (const { network, selected } of networks) {
+    const subnetPorts = selectDistinct(selected, (port) => port.networks.map(networkKey).join());
     for (const key of keys) {
       const address = parseAddress(key);
       if (address === null || !subnetPorts.some((port) => isOnPortNetwork(port, address))) continue;
       const owners = [...findNatOwners(zone, key), ...findVipOwners(zone, key)];
-      yield* [key, ...owners.flatMap((router) => router.ports)].flatMap(
-        (lookupKey) => others.get(lookupKey) ?? [],
-      );
+      yield* [key, ...owners.flatMap((router) => router.ports)]
+        .flatMap((lookupKey) => network.findRouterPorts(lookupKey))
+        .filter((port) => !zone.nb.isSelected("Logical_Router_Port", port));
     }
   }
-}
-
-/** The `monitor` command repeats the search for each shard whenever a port of an external network changes. */
-const getPortKeys = memoizeByIdentity((port: LogicalRouterPort) => [port._uuid, ...hostKeys(port.networks)]);
-
-/** Returns no ports unless the switch is an external network. */
-function listRouterPorts(zone: ScopedZone, row: LogicalSwitch): LogicalRouterPort[] {
-  const names = (listExternalPorts(zone, row) ?? []).flatMap((port) => ROUTER_PORT_OPTION.get(port) ?? []);
-  return names.flatMap((name) => zone.nb.list("Logical_Router_Port", "name", name));
 }
 
 function listUsedAddresses({ nb }: ScopedZone): string[] {

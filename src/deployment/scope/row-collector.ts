@@ -21,11 +21,8 @@ import { hostKeys } from "#core/net/port-addresses";
 import type { Prefix } from "#core/net/prefix";
 import { parseAddress, parsePrefix, prefixContains } from "#core/net/prefix";
 import {
-  DATAPATH_ROUTER_KEY,
-  DATAPATH_SWITCH_KEY,
   NEUTRON_PORT_NAME_KEY,
   NEUTRON_ROUTER_NAME_KEY,
-  PEER_OPTION,
   PORT_ROUTER_KEY,
   REQUESTED_CHASSIS_OPTION,
   ROUTE_TAG_KEY,
@@ -41,19 +38,23 @@ import { listLocalNames } from "#core/util/local-names";
 import { getOrCreate } from "#core/util/maps";
 import { listImpliedSwitchNames } from "../names/port-naming.ts";
 import { expandTransitName } from "../names/transit-names.ts";
-import { MAC_BINDING_TABLES } from "../ports/mac-bindings.ts";
 import type { DomainSelector } from "../state/deployment-scope.ts";
-import type { DeploymentState } from "../state/deployment-state.ts";
+import { DeploymentState } from "../state/deployment-state.ts";
+import type { ReadSet } from "../state/read-set.ts";
 import { listExternalNeighbors } from "./external-neighbors.ts";
+import type { ExternalNetwork, ExternalNetworkFinder } from "./external-network.ts";
+import { createPrivateFinder, createSharedFinder } from "./external-network.ts";
 import { listAttachedRows, listExchangedSetNames, listTransitNames } from "./interconnection.ts";
 import type { PartialRows } from "./scoped-database.ts";
 import { DATAPATH_TABLES, isDomainTable, PARENT_COLUMNS, ScopedDatabase } from "./scoped-database.ts";
 import type { ScopedZone } from "./scoped-zone.ts";
 import {
+  createScopedZone,
   hasAllPorts,
   hasNoRouter,
   isDisconnected,
-  listExternalPorts,
+  listDatapaths,
+  listMacBindings,
   listPorts,
   listUnroutedSwitches,
 } from "./scoped-zone.ts";
@@ -84,6 +85,7 @@ export class RowCollector {
   /** The steps that read SB. They come last, so that its large tables are scanned as rarely as possible. */
   readonly #bindingSteps: (() => void)[] = [];
   readonly #selector: DomainSelector;
+  readonly #findExternalNetwork: ExternalNetworkFinder;
 
   /**
    * Searches for the rows of the routing domains that `selector` names. The databases of the returned
@@ -92,27 +94,36 @@ export class RowCollector {
    * @param partial the rows to search if `deployment` is not complete
    */
   static search(deployment: DeploymentState, selector: DomainSelector, partial?: PartialRows): RowCollector {
-    const collector = new RowCollector(deployment, selector, partial);
-    const isIncremental = Boolean(partial?.earlier);
-    collector.#addStartingRows(deployment, isIncremental);
-    collector.#followLinks();
-    if (collector.#isComplete) collector.#selectSbRows(isIncremental);
-    return collector;
+    const finder = partial === undefined ? createSharedFinder(deployment) : createPrivateFinder();
+    return new RowCollector(deployment, selector, finder, partial);
   }
 
-  private constructor(deployment: DeploymentState, selector: DomainSelector, partial?: PartialRows) {
+  /** Like `search`, but records in `reads` the lookups of the search, and later ones in a state that is built from it. */
+  static searchTracked(deployment: DeploymentState, selector: DomainSelector, reads: ReadSet): RowCollector {
+    const tracked = new DeploymentState(deployment.dumps, reads.track(deployment.rows));
+    return new RowCollector(tracked, selector, createSharedFinder(deployment, reads));
+  }
+
+  private constructor(
+    deployment: DeploymentState,
+    selector: DomainSelector,
+    findExternalNetwork: ExternalNetworkFinder,
+    partial?: PartialRows,
+  ) {
     const { rows } = partial ?? deployment;
     const names = new Map(
       [...deployment.zones.keys()].map((name) => [deployment.getConfigIndex(name), name]),
     );
     this.icNb = new ScopedDatabase("icNb", null, rows.icNb, partial);
     this.icSb = new ScopedDatabase("icSb", null, rows.icSb, partial);
-    this.zones = rows.zones.map(({ nb, sb }, i) => ({
-      name: names.get(i) ?? "",
-      nb: new ScopedDatabase("nb", i, nb, partial),
-      sb: new ScopedDatabase("sb", i, sb, partial),
-    }));
+    this.zones = rows.zones.map((own, i) => createScopedZone(names.get(i) ?? "", i, own, partial));
     this.#selector = selector;
+    this.#findExternalNetwork = findExternalNetwork;
+
+    const isIncremental = Boolean(partial?.earlier);
+    this.#addStartingRows(deployment, isIncremental);
+    this.#followLinks();
+    if (this.#isComplete) this.#selectSbRows(isIncremental);
   }
 
   /** Adds the rows that the selector names. An incremental search also starts from the changed rows. */
@@ -172,6 +183,13 @@ export class RowCollector {
       ...[this.icNb, this.icSb].map((source) => ({ source, zone: null })),
       ...this.zones.flatMap(({ nb, sb }, zone) => [nb, sb].map((source) => ({ source, zone }))),
     ];
+  }
+
+  /** Lists the selected switches of a zone that are external networks. */
+  listExternalNetworks(zone: ScopedZone): ExternalNetwork[] {
+    return zone.nb
+      .listSelectedIn("Logical_Switch")
+      .flatMap((row) => this.#findExternalNetwork(zone, row) ?? []);
   }
 
   /** Finds the routers that match `[ZONE/]ROUTER`. */
@@ -523,7 +541,12 @@ export class RowCollector {
 
   #addExternalNeighbors(): void {
     for (const zone of this.zones)
-      for (const port of listExternalNeighbors(zone, this.zones, this.#selector))
+      for (const port of listExternalNeighbors(
+        zone,
+        this.listExternalNetworks(zone),
+        this.zones,
+        this.#selector,
+      ))
         this.#addRouterOf(zone, port);
   }
 
@@ -551,14 +574,11 @@ export class RowCollector {
       this.#addBindings(zone, row);
       const transit = TRANSIT_SWITCH_KEY.get(row);
       if (transit !== undefined) this.#addTransitOfCopy(zone, row, transit);
-      const ports = listPorts(zone, row);
+      const network = this.#findExternalNetwork(zone, row);
       // Until all ports are read, it is unknown whether the switch is an external network.
-      if (!hasAllPorts(zone, row)) return;
-      const isExternal = listExternalPorts(zone, row) !== null;
-      for (const port of ports) {
-        // A port with the address `unknown` can receive the packets of every domain.
-        const isLink = port.type === "router" || port.type === "switch";
-        if (!isExternal || !isLink || port.addresses.includes("unknown")) this.#addSwitchPort(zone, port);
+      if (!(network?.hasAllPorts ?? hasAllPorts(zone, row))) return;
+      for (const port of network?.commonPorts ?? listPorts(zone, row)) {
+        this.#addSwitchPort(zone, port);
         if (transit !== undefined) this.#addPortName(port.name);
       }
     });
@@ -582,25 +602,23 @@ export class RowCollector {
 
   /** Adds the SB rows of a logical switch or router. */
   #addBindings(zone: ScopedZone, owner: LogicalSwitch | LogicalRouter): void {
-    const { nb, sb } = zone;
+    const { sb } = zone;
     this.#bindingSteps.push(() => {
-      // An external network also has the ports of other domains.
-      const foreign = new Set(
-        ("acls" in owner ? listPorts(zone, owner) : [])
-          .filter((port) => !nb.isSelected("Logical_Switch_Port", port))
-          .map((port) => port.name),
-      );
-      for (const datapath of listDatapaths(zone, owner)) {
+      const datapaths = [...listDatapaths(zone, owner)];
+      for (const datapath of datapaths) {
         sb.select("Datapath_Binding", datapath);
         for (const row of sb.list("Learned_Route", "datapath", datapath._uuid))
           sb.select("Learned_Route", row);
-        const ports = sb.list("Port_Binding", "datapath", datapath._uuid);
-        for (const row of ports) if (!foreign.has(row.logical_port)) sb.select("Port_Binding", row);
-        // The source has only the MAC bindings of links between routers.
-        for (const port of "acls" in owner ? ports.flatMap((row) => PEER_OPTION.get(row) ?? []) : [])
-          for (const table of MAC_BINDING_TABLES)
-            for (const row of sb.list(table, "logical_port", port)) sb.select(table, row);
       }
+      // An external network also has the ports of other domains.
+      const network = "acls" in owner ? this.#findExternalNetwork(zone, owner) : null;
+      const ports =
+        network?.listPortBindings(zone) ??
+        datapaths.flatMap(({ _uuid }) => sb.list("Port_Binding", "datapath", _uuid));
+      for (const row of ports) sb.select("Port_Binding", row);
+      if ("acls" in owner)
+        for (const { table, row } of network?.macBindings ?? listMacBindings(zone, ports))
+          sb.select(table, row);
     });
   }
 
@@ -650,15 +668,6 @@ function listFollowedColumns<D extends DatabaseName>(database: D, table: TableOf
   );
   // The cast is safe because `isDomainTable` has checked the names.
   return columns as { column: string; target: TableOf<D> }[];
-}
-
-/** Lists the SB datapaths of a logical switch or router. */
-function listDatapaths({ sb }: ScopedZone, owner: LogicalSwitch | LogicalRouter): Set<DatapathBinding> {
-  const key = "acls" in owner ? DATAPATH_SWITCH_KEY : DATAPATH_ROUTER_KEY;
-  return new Set([
-    ...sb.list("Datapath_Binding", "external_ids", owner._uuid, key.name),
-    ...sb.list("Datapath_Binding", "nb_uuid", owner._uuid),
-  ]);
 }
 
 /** Lists the transit switches and routers that have a tunnel key in a zone's SB. */

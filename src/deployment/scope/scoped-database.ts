@@ -260,6 +260,17 @@ export class ScopedDatabase<D extends DatabaseName> {
     return [...(this.#selected.get(table) ?? [])] as RowOf<D, T>[];
   }
 
+  /** Lists the selected keys of `positions`, sorted by their values. It visits only the smaller of the two collections. */
+  listSelectedAmong<Row extends AnyRow>(table: TableOf<D>, positions: ReadonlyMap<Row, number>): Row[] {
+    const selected = this.#selected.get(table) ?? new Set<AnyRow>();
+    const known: ReadonlyMap<AnyRow, number> = positions;
+    const rows =
+      selected.size < positions.size
+        ? [...selected].filter((row): row is Row => known.has(row))
+        : [...positions.keys()].filter((row) => selected.has(row));
+    return rows.sort((left, right) => (known.get(left) ?? 0) - (known.get(right) ?? 0));
+  }
+
   /** Lists the selected rows of all tables. */
   listSelected(): AnyRow[] {
     return [...this.#selected.values()].flatMap((rows) => [...rows]);

@@ -1,17 +1,42 @@
 /** Queries on the partly read databases of a zone. Each one also records the rows that it lacks. */
 
 import { memoizeByIdentity } from "#core/model/index";
-import { ROUTER_PORT_OPTION, TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
-import type { LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
+import {
+  DATAPATH_ROUTER_KEY,
+  DATAPATH_SWITCH_KEY,
+  PEER_OPTION,
+  ROUTER_PORT_OPTION,
+} from "#core/schema/keys/index";
+import type { LogicalRouter, LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
+import type { DatapathBinding, PortBinding } from "#core/schema/sb";
 import { getOrCreate } from "#core/util/maps";
-import type { ScopedDatabase } from "./scoped-database.ts";
-import { ROUTER_LINKS } from "./scoped-database.ts";
+import { MAC_BINDING_TABLES } from "../ports/mac-bindings.ts";
+import type { DeploymentRows } from "../state/deployment-state.ts";
+import type { PartialRows } from "./scoped-database.ts";
+import { ROUTER_LINKS, ScopedDatabase } from "./scoped-database.ts";
 
 /** The NB and SB of a configured zone. */
 export interface ScopedZone {
   readonly name: string;
+  /** The position in `DeploymentDumps.zones`. */
+  readonly index: number;
   readonly nb: ScopedDatabase<"nb">;
   readonly sb: ScopedDatabase<"sb">;
+}
+
+/** Returns a zone in which no row is selected. */
+export function createScopedZone(
+  name: string,
+  index: number,
+  { nb, sb }: DeploymentRows["zones"][number],
+  partial?: PartialRows,
+): ScopedZone {
+  return {
+    name,
+    index,
+    nb: new ScopedDatabase("nb", index, nb, partial),
+    sb: new ScopedDatabase("sb", index, sb, partial),
+  };
 }
 
 const getPortCache = memoizeByIdentity(
@@ -51,10 +76,24 @@ export function isDisconnected({ nb }: ScopedZone, { name, peer }: LogicalRouter
   return peer === null && links?.every(({ type }) => type !== "router") === true;
 }
 
-/** Returns the ports of a switch that is an external network, and otherwise null. */
-export function listExternalPorts(zone: ScopedZone, row: LogicalSwitch): LogicalSwitchPort[] | null {
-  const ports = listPorts(zone, row);
-  return !TRANSIT_SWITCH_KEY.has(row) && ports.some(({ type }) => type === "localnet") ? ports : null;
+/** Lists the SB datapaths of a logical switch or router. */
+export function listDatapaths(
+  { sb }: ScopedZone,
+  owner: LogicalSwitch | LogicalRouter,
+): Set<DatapathBinding> {
+  const key = "acls" in owner ? DATAPATH_SWITCH_KEY : DATAPATH_ROUTER_KEY;
+  return new Set([
+    ...sb.list("Datapath_Binding", "external_ids", owner._uuid, key.name),
+    ...sb.list("Datapath_Binding", "nb_uuid", owner._uuid),
+  ]);
+}
+
+/** Lists the MAC bindings of the router ports behind a switch's ports. Only those of links between routers are read. */
+export function listMacBindings({ sb }: ScopedZone, switchPorts: readonly PortBinding[]) {
+  const names = switchPorts.flatMap((row) => PEER_OPTION.get(row) ?? []);
+  return MAC_BINDING_TABLES.flatMap((table) =>
+    names.flatMap((name) => sb.list(table, "logical_port", name)).map((row) => ({ table, row })),
+  );
 }
 
 export const listUnroutedSwitches = memoizeByIdentity(({ nb }: ScopedZone): LogicalSwitch[] => {

@@ -5,6 +5,7 @@ import { getOrCreate } from "#core/util/maps";
 import type { DatabaseId } from "./database-id.ts";
 import type { DeploymentRows } from "./deployment-state.ts";
 
+type ZoneRows = DeploymentRows["zones"][number];
 type KeyFunction = (row: AnyRow) => unknown;
 
 interface TableReads {
@@ -23,26 +24,42 @@ interface TableReads {
  */
 export class ReadSet {
   readonly #tables = new Map<string, TableReads>();
+  readonly #included = new Set<ReadSet>();
 
   /** Returns the same rows, but records every access to them. */
   track({ icNb, icSb, zones }: DeploymentRows): DeploymentRows {
     return {
       icNb: this.#trackDatabase({ database: "icNb", zone: null }, icNb),
       icSb: this.#trackDatabase({ database: "icSb", zone: null }, icSb),
-      zones: zones.map(({ nb, sb }, zone) => ({
-        nb: this.#trackDatabase({ database: "nb", zone }, nb),
-        sb: this.#trackDatabase({ database: "sb", zone }, sb),
-      })),
+      zones: zones.map((rows, zone) => this.trackZone(zone, rows)),
     };
+  }
+
+  /** Like `track`, for the zone at one position of `DeploymentRows.zones`. */
+  trackZone(zone: number, { nb, sb }: ZoneRows): ZoneRows {
+    return {
+      nb: this.#trackDatabase({ database: "nb", zone }, nb),
+      sb: this.#trackDatabase({ database: "sb", zone }, sb),
+    };
+  }
+
+  /** Adds the past and future lookups of a computation whose result this one uses. They are shared, not copied. */
+  include(other: ReadSet): void {
+    this.#included.add(other);
   }
 
   /** Returns `key` if a lookup matches any version of a row, `scan` if its whole table was read, and otherwise null. */
   match(database: DatabaseId, table: string, versions: readonly (AnyRow | null)[]): "key" | "scan" | null {
     const reads = this.#tables.get(getTableKey(database, table));
-    if (reads === undefined) return null;
-    for (const { getKeys, keys } of reads.lookups.values())
+    for (const { getKeys, keys } of reads?.lookups.values() ?? [])
       if (versions.some((row) => row !== null && hasAnyKey(keys, getKeys(row)))) return "key";
-    return reads.isScanned ? "scan" : null;
+    let isScanned = reads?.isScanned;
+    for (const other of this.#included) {
+      const match = other.match(database, table, versions);
+      if (match === "key") return match;
+      isScanned ||= match === "scan";
+    }
+    return isScanned ? "scan" : null;
   }
 
   #trackDatabase<S extends OvsSchema>(database: DatabaseId, source: RowSource<S>): RowSource<S> {

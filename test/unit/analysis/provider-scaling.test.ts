@@ -16,7 +16,7 @@ import { TIMEOUT_MS } from "./monitoring/follower.ts";
 const TENANTS = 50;
 
 /** The files that visit the ports of the provider switch once for each shard of the monitor, and not for each trace. */
-const SCANS_PER_SHARD = /deployment\/scope\/|\/(?:dependencies|health-summary|row-domains|switch-acls)\./;
+const SCANS_PER_SHARD = /\/(?:health-summary|row-domains|switch-acls)\./;
 
 /** Gives a tenant's router a gateway port with SNAT and a default route. Returns the name of the switch port. */
 function addUplink(fixture: DeploymentFixture, n: 1 | 2, tenant: number): string {

@@ -4,27 +4,26 @@
  */
 
 import type { AnyRow } from "ovsdb-client-ts";
-import { getDatapathNbUuid, hasGatewayChassis, memoizeByIdentity, networkKey } from "#core/model/index";
+import { hasGatewayChassis, memoizeByIdentity, networkKey } from "#core/model/index";
 import { listPortAddresses } from "#core/model/workloads/switch-ports";
 import { getLinkLocalMac, hostKey } from "#core/net/port-addresses";
 import { formatAddress, parseAddress, parsePrefix, prefixContains } from "#core/net/prefix";
 import { parseVip } from "#core/net/vips";
 import { ROUTER_PORT_OPTION } from "#core/schema/keys/index";
-import type { LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
+import type { LogicalSwitchPort } from "#core/schema/nb";
+import type { ExternalNetwork } from "#deployment/scope/external-network";
 import type { RowCollector } from "#deployment/scope/row-collector";
 import type { ScopedZone } from "#deployment/scope/scoped-zone";
-import { listExternalPorts, listPorts } from "#deployment/scope/scoped-zone";
 import type { Dependencies } from "./evaluation-unit.ts";
 
 /** Lists the inputs of a shard's analyses in the result of a search. Equal sets give equal findings and paths. */
-export function listDependencies({ zones }: RowCollector, rows: readonly AnyRow[]): Dependencies {
+export function listDependencies(collector: RowCollector, rows: readonly AnyRow[]): Dependencies {
   const dependencies: Dependencies = new Set(rows);
-  for (const zone of zones)
-    for (const ls of zone.nb.listSelectedIn("Logical_Switch")) {
-      if (listExternalPorts(zone, ls) === null) continue;
-      const ports = listPorts(zone, ls).filter((port) => dependencies.has(port));
+  for (const zone of collector.zones)
+    for (const network of collector.listExternalNetworks(zone)) {
+      const [ls, ports] = [network.row, network.listSelectedPorts(zone)];
       dependencies.delete(ls);
-      omitUnusedVms(dependencies, zone, ls, ports);
+      omitUnusedVms(dependencies, zone, network, ports);
       // The search has already omitted the ports of the routers whose addresses the domains do not use.
       const used = ports.filter((port) => dependencies.has(port)).map(({ _uuid }) => _uuid);
       const settings = { ...ls, zone: zone.name, ports: used };
@@ -39,10 +38,11 @@ export function listDependencies({ zones }: RowCollector, rows: readonly AnyRow[
  */
 function omitUnusedVms(
   dependencies: Dependencies,
-  { nb, sb }: ScopedZone,
-  ls: LogicalSwitch,
+  zone: ScopedZone,
+  network: ExternalNetwork,
   ports: readonly LogicalSwitchPort[],
 ): void {
+  const [{ nb }, ls] = [zone, network.row];
   const gateways = ports.flatMap((port) =>
     nb.list("Logical_Router_Port", "name", ROUTER_PORT_OPTION.get(port) ?? ""),
   );
@@ -56,11 +56,7 @@ function omitUnusedVms(
   const vms = new Set(ports.filter(({ type, addresses }) => type === "" && !addresses.includes("unknown")));
   const others = new Set(ports.filter((port) => !vms.has(port)).map(({ name }) => name));
   // These include the bindings of deleted ports, which ovn-northd has yet to remove.
-  const bindings = sb
-    .listSelectedIn("Datapath_Binding")
-    .filter((datapath) => getDatapathNbUuid(datapath) === ls._uuid)
-    .flatMap(({ _uuid }) => sb.list("Port_Binding", "datapath", _uuid))
-    .filter((row) => dependencies.has(row) && !others.has(row.logical_port));
+  const bindings = network.listPortBindings(zone).filter((row) => !others.has(row.logical_port));
   for (const row of [...vms, ...bindings]) dependencies.delete(row);
   if (vms.size + bindings.length === 0) return;
 

@@ -116,8 +116,7 @@ export abstract class EvaluationUnit<Result extends object = object> {
    */
   #select(unscoped: DeploymentState, seeds: DomainSelector, isValid: boolean): DeploymentState | null {
     this.#searchReads = new ReadSet();
-    const tracked = new DeploymentState(unscoped.dumps, this.#searchReads.track(unscoped.rows));
-    const collector = RowCollector.search(tracked, seeds);
+    const collector = RowCollector.searchTracked(unscoped, seeds, this.#searchReads);
     const rows = [...new Set(collector.listDatabases().flatMap(({ source }) => source.listSelected()))];
     const [earlier, current] = [this.#dependencies, this.listDependencies(collector, rows)];
     if (isValid && current.size === earlier.size && [...current].every((own) => earlier.has(own)))
