@@ -181,7 +181,8 @@ export function lookupCoveringRoutes(
   prefix: Prefix,
   table: string,
 ): ForwardingChoice[] {
-  for (let { length } = prefix; length >= 0; length--) {
+  for (const length of getLookupCache(view, router, table).lengths.destination) {
+    if (length > prefix.length) continue;
     const chosen = lookupExactRoutes(view, router, prefix, length, table);
     if (chosen.length > 0) return chosen;
   }

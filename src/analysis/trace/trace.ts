@@ -23,7 +23,7 @@ import { addMissedRoute } from "./stages/missed-routes.ts";
 import { isolatesRouter } from "./stages/unsupported-settings.ts";
 import { isColocated } from "./state/chassis-dependencies.ts";
 import type { Lookup } from "./state/lookups.ts";
-import { recordLookup } from "./state/lookups.ts";
+import { forgetReplyLookups, recordLookup } from "./state/lookups.ts";
 import type { TraceObstacle, TraceStep } from "./state/steps.ts";
 import type { NetworkTarget, TraceState } from "./state/trace-state.ts";
 import type { ZoneSegment } from "./state/zone-segments.ts";
@@ -103,6 +103,7 @@ export function tracePacket(
   if (pair === null) return null;
   const [source, destination] = pair;
   const packet: TracePacket = { source, destination, service, isReply: false };
+  const firstLookup = lookups.length;
   const requests = traceRequest(deployment, from, to, packet, lookups);
   const bySameReply = groupDeliveries(requests);
   const deliveries = [...bySameReply.keys()];
@@ -118,7 +119,9 @@ export function tracePacket(
       : [...bySameReply].flatMap(([request, group]) =>
           traceReplies(deployment, request, reply, locateClient(deployment, from, group, requests)),
         );
-  const back = needsReply(forward.paths) ? traceBack() : [];
+  const hasReply = needsReply(forward.paths);
+  if (!hasReply) forgetReplyLookups(lookups, firstLookup);
+  const back = hasReply ? traceBack() : [];
   const backward = summarizeDirection(
     reversePacket(deliveries[0]?.packet ?? packet),
     isMulticast(destination)

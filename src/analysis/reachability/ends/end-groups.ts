@@ -12,6 +12,7 @@ import { listHostEnds } from "./hosts.ts";
 import type { LocatedNetwork, PathEnd } from "./networks.ts";
 import { listNetworkEnds } from "./networks.ts";
 import { markStoppedVips } from "./stopped-vips.ts";
+import { isUnsharedUplink } from "./unshared-uplinks.ts";
 
 /** The router at one end of a path. */
 export type PathRouter = RouterMember & {
@@ -129,11 +130,9 @@ export function listEndGroups(domains: readonly DomainState[]): EndGroup[] {
       gateways.has(key) && key,
       fault?.row?.uuid,
     ].join();
-  const groups = groupByKeys(
-    [...markStoppedVips(listNetworkEnds(domains)), ...hosts],
-    ({ states, tenantGroup }) => [
-      [tenantGroup, ...states.map((state) => state && describe(state))].join(";"),
-    ],
-  );
+  const networks = markStoppedVips(listNetworkEnds(domains)).filter((end) => !isUnsharedUplink(end));
+  const groups = groupByKeys([...networks, ...hosts], ({ states, tenantGroup }) => [
+    [tenantGroup, ...states.map((state) => state && describe(state))].join(";"),
+  ]);
   return [...groups.values()].flatMap((ends) => (ends[0] === undefined ? [] : new EndGroup(ends[0], ends)));
 }

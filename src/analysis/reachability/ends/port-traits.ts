@@ -30,8 +30,9 @@ import { hasStrandedHosts } from "./stranded-hosts.ts";
  */
 export const describePort = memoizePerPass((view: ZoneView, port: LogicalRouterPort): string => {
   const router = view.nbIndexes.routerByPort.get(port._uuid);
-  if (router === undefined || isOnTransitSwitchCached(view, port) || countLocalPorts(view, router) === 1)
-    return port._uuid;
+  if (router === undefined) return port._uuid;
+  const comparable = listComparablePorts(view, router);
+  if (comparable.size === 1 || !comparable.has(port)) return port._uuid;
   const ls = findAttachedSwitch(view, port);
   return JSON.stringify([
     {
@@ -52,9 +53,17 @@ export function isRowOfPort(view: ZoneView, port: LogicalRouterPort, uuid: strin
   return setHas(ls.ports, uuid) || [port, ls, ...listSwitchAcls(view, ls)].some((row) => row._uuid === uuid);
 }
 
-const countLocalPorts = memoizePerPass(
+/** Lists the ports of a router that can be equal to another one. No port has the neighbors of an uplink or a join switch. */
+const listComparablePorts = memoizePerPass(
   (view: ZoneView, router: LogicalRouter) =>
-    listRouterPorts(view, router).filter((port) => !isOnTransitSwitchCached(view, port)).length,
+    new Set(
+      listRouterPorts(view, router).filter((port) => {
+        const ls = findAttachedSwitch(view, port);
+        return (
+          !isOnTransitSwitchCached(view, port) && (ls === undefined || listNonVmPorts(view, ls).length <= 1)
+        );
+      }),
+    ),
 );
 
 /** Lists the quoted strings in the matches of a router's policies and NAT rules. */
@@ -69,10 +78,7 @@ const listNonVmPorts = memoizePerPass((view: ZoneView, ls: LogicalSwitch) =>
 
 function describeSwitch(view: ZoneView, ls: LogicalSwitch, port: LogicalRouterPort): unknown {
   const own = hostKeys([port.mac, ...port.networks]);
-  const nonVmPorts = listNonVmPorts(view, ls);
-  // No other router port has the same neighbors, so the rest of the description cannot make two ports equal.
-  if (nonVmPorts.length > 1) return port._uuid;
-  const [link] = nonVmPorts;
+  const [link] = listNonVmPorts(view, ls);
   // A path ends at the switch, so a VM port matters only if it duplicates an address of the router port, and
   // can therefore receive the router's packets.
   const duplicates = listSwitchPorts(view, ls).filter(

@@ -69,6 +69,15 @@ export function mayRouteTo(source: LocatedNetwork, target: LocatedNetwork, addre
   return false;
 }
 
+/** Lists the prefixes that the filters of a domain's ports allow to be advertised, whether or not a fault withholds them. */
+export function listAdvertisablePrefixes(domain: DomainState): Prefix[] {
+  return [...indexAttachments(domain).byTransit.values()]
+    .flat()
+    .flatMap((port) =>
+      listOwnPrefixes(port).filter((prefix) => passesPrefixRules("adv", { view: port.view, port, prefix })),
+    );
+}
+
 /** Lists the parts to which a port may send a packet. null stands for a zone that was not read. */
 function listNextParts(domain: DomainState, port: IntendedAttachment, address: Address): Part[] {
   const neighbors = indexAttachments(domain).byTransit.get(port.transit) ?? [];

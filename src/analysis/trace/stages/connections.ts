@@ -61,7 +61,7 @@ export function applyConnection(before: TraceState, table: string): TraceState {
  * translation applies instead.
  */
 export function commitConnection(trace: TraceState, table: string, translation?: Translation): TraceState {
-  recordLookup(trace, { kind: "protocol" });
+  recordLookup(trace, { kind: "protocol", isOnlyForReply: true });
   if (findConnection(trace, table) !== undefined || !trace.canCreateConnection)
     return applyConnection(trace, table);
   const { packet: original, connections } = trace;

@@ -36,8 +36,8 @@ export type LookupTable =
     }
   /** ACLs, policies or the conditions of a NAT rule. The list must be the same object in each lookup. */
   | { readonly kind: "rules"; readonly rules: readonly MatchRule[]; readonly ports: LogicalPorts }
-  /** Connection tracking and routers treat ICMP, TCP and UDP differently. */
-  | { readonly kind: "protocol" }
+  /** Connection tracking and routers treat ICMP, TCP and UDP differently. A new connection affects only the reply. */
+  | { readonly kind: "protocol"; readonly isOnlyForReply?: true }
   /** The trace depends on a chassis, regardless of the packet's fields. */
   | ({ readonly kind: "chassis" } & ChassisDependency)
   /** The packet leaves the zone for a transit port. Both zones depend on this lookup. */
@@ -76,6 +76,12 @@ export function recordLookup(trace: LookupContext, table: LookupTable): void {
   // Record nothing after a set of packets is stopped. A later `crossing` lookup would attribute the drop to
   // the other zone.
   if (!isIsolated(trace)) lookups.push({ table, zone, packet });
+}
+
+/** Removes the lookups from position `start` on that matter only if a reply is traced. */
+export function forgetReplyLookups(lookups: Lookup[], start: number): void {
+  for (const lookup of lookups.splice(start))
+    if (lookup.table.kind !== "protocol" || !lookup.table.isOnlyForReply) lookups.push(lookup);
 }
 
 /** The outcome of a stage in which no rule can match. */
