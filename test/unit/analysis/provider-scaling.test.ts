@@ -8,6 +8,7 @@ import { runSteps } from "#core/util/steps";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { countCalls } from "#test/harness/analysis/call-counts";
 import type { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
+import { addSwitchPorts } from "#test/harness/analysis/fixture-mutations";
 import { labelToUuid } from "#test/harness/memory/fixture-database";
 import { addChassis } from "#test/unit/deployment/gateway-mutations";
 import { buildTenantFixture, getTenantNames } from "./doctor/tenant-fixture.ts";
@@ -74,7 +75,7 @@ function addStandby(fixture: DeploymentFixture, tenants: number): void {
   }
 }
 
-/** Builds tenants whose routers share one provider switch in each zone. The provider networks are not advertised. */
+/** Builds tenants whose routers share one provider switch in each zone. The provider networks are not advertised, and only that of az2 has a VM. */
 function buildDeployment(tenants: number): DeploymentState {
   const fixture = buildTenantFixture(tenants);
   for (const n of [1, 2] as const) {
@@ -95,6 +96,7 @@ function buildDeployment(tenants: number): DeploymentState {
         nb_uuid: labelToUuid("nb", "Logical_Switch", "public"),
       });
   }
+  addSwitchPorts(2, "public", { name: "host", addresses: ["0a:00:0f:00:00:01 198.18.2.250"] })(fixture);
   addStandby(fixture, tenants);
   return new DeploymentState(fixture.dumps);
 }
@@ -105,10 +107,11 @@ function startMonitor(deployment: DeploymentState): void {
   while (!monitor.isComplete) runSteps(monitor.evaluate(deployment, []));
 }
 
-test("each tenant is traced to the provider network of the other zone", () => {
+test("each tenant is traced only to the provider network that has a VM", () => {
   const { groups } = analyzeReachability(buildDeployment(3));
   const prefixes = groups.flatMap(({ destinations }) => destinations.map(({ prefix }) => prefix));
   expect(prefixes.filter((prefix) => prefix === "198.18.2.0/24")).toHaveLength(3);
+  expect(prefixes).not.toContain("198.18.1.0/24");
 });
 
 test.for<[string, (deployment: DeploymentState) => unknown, RegExp?]>([
