@@ -13,6 +13,8 @@ export interface CommandUnderTest {
   readonly environment?: Readonly<Record<string, string>>;
   /** The expected exit status. Default: 0. */
   readonly exitStatus?: number;
+  /** The elapsed time after which `measureUsage` stops the program. Default: none. */
+  readonly timeoutMs?: number;
 }
 
 /** Summary statistics of a sample. */
@@ -105,7 +107,7 @@ function readChildCpuSeconds(): number {
  * @throws Error if the program fails.
  */
 export async function measureUsage(
-  { name, command, environment: more, exitStatus = 0 }: CommandUnderTest,
+  { name, command, environment: more, exitStatus = 0, timeoutMs }: CommandUnderTest,
   cpuLimit?: number,
 ): Promise<Usage> {
   const limit = cpuLimit === undefined ? [] : ["prlimit", `--cpu=${cpuLimit}`];
@@ -114,6 +116,8 @@ export async function measureUsage(
   const child = spawn(program, args, {
     env: { ...environment, ...more },
     stdio: ["ignore", "pipe", "inherit"],
+    timeout: timeoutMs,
+    killSignal: "SIGKILL",
   });
   let kilobytes = 0;
   const look = () => {
@@ -128,7 +132,7 @@ export async function measureUsage(
   const [stdout] = await Promise.all([readText(child.stdout), once(child, "close")]).finally(() =>
     clearInterval(timer),
   );
-  const isStopped = cpuLimit !== undefined && child.signalCode === "SIGKILL";
+  const isStopped = (cpuLimit !== undefined || child.killed) && child.signalCode === "SIGKILL";
   if (!isStopped && child.exitCode !== exitStatus)
     throw new Error(`${name} failed (${child.exitCode ?? child.signalCode})`);
   const cpuSeconds = isStopped ? Number.POSITIVE_INFINITY : readChildCpuSeconds() - before;

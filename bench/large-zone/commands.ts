@@ -93,9 +93,11 @@ export function readUsage(pid: number): ProgramUsage {
 export async function withMonitor<T>(
   { name, checkout }: Build,
   environment: Readonly<Record<string, string>>,
-  measure: (pid: number) => T | Promise<T>,
+  measure: (pid: number, origin: string) => T | Promise<T>,
+  { args = [] as readonly string[], timeoutMs = SETUP_TIMEOUT_MS } = {},
 ): Promise<T> {
-  const child = spawn(process.execPath, [join(checkout, "bin/ovn-icctl"), "monitor", "--metrics-listen=0"], {
+  const words = [join(checkout, "bin/ovn-icctl"), "monitor", "--metrics-listen=0", ...args];
+  const child = spawn(process.execPath, words, {
     // Keeps the monitor's token out of the home directory.
     env: { ...process.env, XDG_STATE_HOME: join(checkout, ".cache"), ...environment },
     stdio: ["ignore", "ignore", "pipe"],
@@ -105,10 +107,11 @@ export async function withMonitor<T>(
   child.stderr.setEncoding("utf8").on("data", (text) => {
     log += text;
   });
+  const findOrigin = () => /(http:\S+)\/metrics/.exec(log)?.[1];
   const isReady = async () => {
     if (child.exitCode !== null || child.signalCode !== null)
       throw new Error(`monitor (${name}) exited: ${log}`);
-    const [, origin] = /(http:\S+)\/metrics/.exec(log) ?? [];
+    const origin = findOrigin();
     if (origin === undefined) return false;
     // A busy monitor can close an idle connection before it reads the next request.
     return fetch(`${origin}/readyz`).then(
@@ -117,8 +120,8 @@ export async function withMonitor<T>(
     );
   };
   try {
-    await waitUntil(isReady, "the monitor is ready", SETUP_TIMEOUT_MS);
-    return await measure(child.pid ?? 0);
+    await waitUntil(isReady, "the monitor is ready", timeoutMs);
+    return await measure(child.pid ?? 0, findOrigin() ?? "");
   } finally {
     child.kill("SIGKILL");
     await closed;

@@ -33,7 +33,8 @@ export async function connectToProviders(sandbox: Sandbox, tenants: number): Pro
   waitForFlows(sandbox);
 }
 
-function waitForFlows(sandbox: Sandbox): void {
+/** Waits until ovn-northd has processed the changes in each zone's NB. */
+export function waitForFlows(sandbox: Sandbox): void {
   // On a busy machine, ovn-northd needs more time than `sandbox.run` allows.
   for (const zone of sandbox.azs.values())
     execFileSync("ovn-nbctl", [`--db=${zone.nb}`, "--wait=sb", "sync"], { timeout: LEARN_TIMEOUT_MS });

@@ -1,0 +1,59 @@
+/** The manifests that the `width` benchmark applies. */
+import { mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import type { Manifest } from "#operations/index";
+import { listHubClients, SERVICE_PREFIX } from "./layout.ts";
+import type { Target } from "./target.ts";
+
+/** Returns the part of an export that concerns one switch. It omits the ports' addresses, to allow renumbering. */
+function selectSwitch(all: Manifest, name: string): Manifest {
+  const zones = Object.entries(all.zones ?? {}).flatMap(([zone, contents]) => {
+    const routers = Object.entries(contents?.routers ?? {}).flatMap(([router, attachments]) => {
+      const attachment = attachments?.transit_switches?.[name];
+      if (!attachment || !("networks" in attachment)) return [];
+      const { networks: _networks, ...rest } = attachment;
+      return [[router, { transit_switches: { [name]: rest } }] as const];
+    });
+    return routers.length === 0 ? [] : [[zone, { routers: Object.fromEntries(routers) }] as const];
+  });
+  const transit_switches = { [name]: all.transit_switches?.[name] ?? {} };
+  return { version: 1, name, transit_switches, zones: Object.fromEntries(zones) };
+}
+
+/** Asserts that each tenant on the hub reaches the services, and does not reach the next tenant. */
+function addHubAssertions(hub: Manifest, tenants: number): Manifest {
+  const clients = listHubClients(tenants);
+  const service = { to: "az2/services", to_prefix: SERVICE_PREFIX, protocol: "tcp", port: 443 } as const;
+  const assertions = clients.flatMap(({ router: from, prefix }, i) => [
+    { from, from_prefix: prefix, ...service, expect: "reachable" } as const,
+    ...clients
+      .slice(i + 1, i + 2)
+      .map((next) => ({ from, to: next.router, to_prefix: next.prefix, expect: "unreachable" }) as const),
+  ]);
+  return { ...hub, transit_switches: { hub: { ...hub.transit_switches?.hub, shared: true, assertions } } };
+}
+
+function renumber(manifest: Manifest, name: string, subnet: string): Manifest {
+  const transitSwitch = { ...manifest.transit_switches?.[name], other_config: { subnet } };
+  return { ...manifest, transit_switches: { [name]: transitSwitch } };
+}
+
+/**
+ * Writes the export as all.yaml and all.json, one manifest for each switch to tenants/, and renumber-ts-t1.json and
+ * renumber-hub.json.
+ */
+export async function writeManifests(target: Target, tenants: number): Promise<void> {
+  const write = (name: string, text: string) => writeFileSync(join(target.sandbox.dir, name), text);
+  write("all.yaml", await target.prepare("export"));
+  const text = await target.prepare("export --json");
+  write("all.json", text);
+  const all: Manifest = JSON.parse(text);
+  mkdirSync(join(target.sandbox.dir, "tenants"));
+  for (const name of Object.keys(all.transit_switches ?? {})) {
+    const manifest =
+      name === "hub" ? addHubAssertions(selectSwitch(all, name), tenants) : selectSwitch(all, name);
+    write(`tenants/${name}.json`, JSON.stringify(manifest));
+    if (name === "hub" || name === "ts-t1")
+      write(`renumber-${name}.json`, JSON.stringify(renumber(manifest, name, "100.64.0.0/20")));
+  }
+}
