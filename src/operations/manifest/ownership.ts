@@ -6,6 +6,7 @@
 import type { OvsSchema, Transaction, Uuid } from "ovsdb-client-ts";
 import { groupByKeys, isDrained } from "#core/model/index";
 import { ConflictError } from "#core/model/tables/database-edit";
+import { isOwnershipKey, OWNERSHIP_RECORD_PREFIX } from "#core/model/tables/ownership-keys";
 import { ASSERTIONS_KEY_PREFIX } from "#core/model/transit/assertions";
 import {
   ADVERTISE_OPTION,
@@ -21,11 +22,7 @@ import { ManifestError } from "./location.ts";
 import type { KeyValue, KeyValues } from "./manifest.ts";
 import { DEFAULT_MANIFEST_NAME } from "./manifest.ts";
 
-/**
- * The prefix of an ownership record: `ovn-ic-apply:COLUMN:KEY=MANIFEST`, followed by `=VALUE` if the key had a
- * value before the manifest changed it.
- */
-const RECORD_PREFIX = `${CREATOR_KEY.name}:`;
+export { isOwnershipKey };
 
 /** A transaction without table types, so that the same code can edit several tables. */
 export type AnyTransaction = Transaction<OvsSchema>;
@@ -72,14 +69,6 @@ export class KeyDeclarations {
   list(row: Uuid): readonly KeyDeclaration[] {
     return this.#byRow.get(row) ?? [];
   }
-}
-
-/**
- * Checks whether a key is an ownership record. Such a record identifies the manifest that created a row or
- * changed a map key.
- */
-export function isOwnershipKey(key: string): boolean {
-  return key === CREATOR_KEY.name || key.startsWith(RECORD_PREFIX);
 }
 
 /** Checks whether any manifest owns a key of the `options` column. */
@@ -218,8 +207,8 @@ export function applyKeys(
   }
 
   for (const [recordKey, record] of records) {
-    if (!recordKey.startsWith(RECORD_PREFIX)) continue;
-    const [column = "", ...keyParts] = recordKey.slice(RECORD_PREFIX.length).split(":");
+    if (!recordKey.startsWith(OWNERSHIP_RECORD_PREFIX)) continue;
+    const [column = "", ...keyParts] = recordKey.slice(OWNERSHIP_RECORD_PREFIX.length).split(":");
     const { owner: holder, earlierValue } = parseRecord(record);
     if (!isReleasing(holder) || !(row[column] instanceof Map)) continue;
     const key = keyParts.join(":");
@@ -283,7 +272,7 @@ function listEntries({ owner, path = [], keys }: KeyDeclaration) {
 }
 
 function formatRecordKey(column: string, key: string): string {
-  return `${RECORD_PREFIX}${column}:${key}`;
+  return `${OWNERSHIP_RECORD_PREFIX}${column}:${key}`;
 }
 
 function formatRecord(owner: string, earlierValue: string | undefined): string {

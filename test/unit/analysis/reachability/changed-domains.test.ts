@@ -1,0 +1,218 @@
+/** Tests that a comparison traces only the changed routing domains, and has the result of a complete one. */
+import { expect, test } from "vitest";
+import { groupDomains } from "#analysis/reachability/ends/domains";
+import { compareReachability, selectChangedDomains } from "#analysis/reachability/index";
+import { DeploymentState } from "#deployment/state/deployment-state";
+import { countCalls } from "#test/harness/analysis/call-counts";
+import type { DeploymentFixture, Row } from "#test/harness/analysis/deployment-fixture";
+import { STOPPED } from "#test/harness/analysis/deployment-fixture";
+import { createRandom, pickRandom, SEED } from "#test/harness/random";
+import { addChassis } from "#test/unit/deployment/gateway-mutations";
+import {
+  addNetwork,
+  addTenant,
+  buildTenantFixture,
+  getTenantNames,
+  releasePort,
+} from "../doctor/tenant-fixture.ts";
+
+/** A change of the fixture. The changes of shared rows ignore the tenant. */
+type Change = (fixture: DeploymentFixture, tenant: number) => unknown;
+
+const TENANTS = 4;
+const getRouter = (tenant: number) => getTenantNames(tenant, 1).router;
+const getUplink = (tenant: number) => `uplink${tenant}`;
+
+const addPolicy = (fixture: DeploymentFixture, tenant: number, match: string, priority = 9) =>
+  fixture.append("az1.nb", ["Logical_Router", getRouter(tenant), "policies"], "Logical_Router_Policy", {
+    priority,
+    match,
+    action: "drop",
+  });
+
+const addProviderPort = (fixture: DeploymentFixture, row: Row) =>
+  fixture.append("az1.nb", ["Logical_Switch", "public", "ports"], "Logical_Switch_Port", row);
+
+const addUplink: Change = (fixture, tenant) => {
+  const name = getUplink(tenant);
+  fixture.append("az1.nb", ["Logical_Router", getRouter(tenant), "ports"], "Logical_Router_Port", {
+    name,
+    mac: `0a:00:00:00:00:${tenant.toString(16).padStart(2, "0")}`,
+    networks: [`198.18.0.${tenant}/24`],
+  });
+  const link = { type: "router", addresses: ["router"], options: { "router-port": name } };
+  addProviderPort(fixture, { name: `${name}-peer`, ...link });
+};
+
+/** Builds tenants that share a provider network in az1. Tenants 2 and 3 also share an address set. */
+function buildFixture(count: number): DeploymentFixture {
+  const fixture = buildTenantFixture(count)
+    .add("az1.nb", "Logical_Switch", { name: "public" })
+    .add("az1.nb", "Address_Set", { name: "denied", addresses: ["192.0.2.1"] })
+    .add("az1.sb", "Address_Set", { name: "denied", addresses: ["192.0.2.1"] });
+  addProviderPort(fixture, { name: "provider", type: "localnet", addresses: ["unknown"] });
+  for (let tenant = 1; tenant <= count; tenant++) addUplink(fixture, tenant);
+  for (const tenant of [2, 3]) addPolicy(fixture, tenant, "ip4.src == $denied", 1);
+  return fixture;
+}
+
+const CHANGES = {
+  nothing: () => {},
+  "a policy": (fixture, tenant) => addPolicy(fixture, tenant, "tcp"),
+  "a policy that cannot be evaluated": (fixture, tenant) =>
+    addPolicy(fixture, tenant, "pkt.mark == 1 && ip.ttl < 9", 8),
+  "an ACL": (fixture, tenant) =>
+    fixture.append("az1.nb", ["Logical_Switch", `${getRouter(tenant)}-net`, "acls"], "ACL", {
+      direction: "to-lport",
+      priority: 1,
+      match: "udp",
+      action: "drop",
+    }),
+  "a disabled port": (fixture, tenant) =>
+    fixture.set("az2.nb", "Logical_Router_Port", getTenantNames(tenant, 2).port, { enabled: false }),
+  "a released port": releasePort,
+  "a detached router": (fixture, tenant) =>
+    fixture
+      .set("az1.nb", "Logical_Switch", `ts${tenant}`, { ports: [`ts${tenant}-az2`] })
+      .drop("az1.nb", "Logical_Switch_Port", `ts${tenant}-az1`),
+  "a withdrawn route": (fixture, tenant) => fixture.drop("ic.sb", "Route", getTenantNames(tenant, 2).router),
+  "a renamed router": (fixture, tenant) =>
+    fixture.set("az1.nb", "Logical_Router", getRouter(tenant), { _uuid: getRouter(tenant), name: "renamed" }),
+  "a deleted transit switch": (fixture, tenant) => fixture.drop("ic.nb", "Transit_Switch", `ts${tenant}`),
+  "a duplicate tunnel key": (fixture, tenant) =>
+    fixture.set("az1.nb", "Logical_Switch", `ts${tenant}`, {
+      other_config: { "requested-tnl-key": "16711682" },
+    }),
+  "a new tenant": (fixture, tenant) => {
+    const added = 100 + tenant;
+    addTenant(fixture, added, { 1: "gw1", 2: "gw2" });
+    for (const n of [1, 2] as const) addNetwork(fixture, n, getTenantNames(added, n).router, added);
+    addUplink(fixture, added);
+  },
+  "an address set": (fixture) => {
+    for (const database of ["az1.nb", "az1.sb"] as const)
+      fixture.set(database, "Address_Set", "denied", { addresses: ["10.0.2.0/24"] });
+  },
+  "a VM on the provider network": (fixture, tenant) =>
+    addProviderPort(fixture, {
+      name: `vm${tenant}`,
+      addresses: [`0a:00:00:00:01:0${tenant} 198.18.0.20${tenant}`],
+    }),
+  "a duplicate address on the provider network": (fixture, tenant) =>
+    fixture.set("az1.nb", "Logical_Router_Port", getUplink(tenant), { networks: ["198.18.0.1/24"] }),
+  "a gateway": (fixture) => fixture.set("az1.sb", "Chassis", "gw2", { transport_zones: ["other"] }),
+  "a tunnel address": (fixture) => fixture.set("az1.sb", "Encap", "gw2", { ip: "10.255.9.9" }),
+  "a new gateway": (fixture, tenant) => addChassis(`gw${tenant + 2}`, "registered")(fixture),
+  "an option of a zone": (fixture) =>
+    fixture.set("az1.nb", "NB_Global", "az1", { options: { "ic-route-learn": "false" } }),
+  "a stopped ovn-northd": (fixture) => fixture.setLiveness("az2", { northd: STOPPED }),
+  "an owner": (fixture, tenant) =>
+    fixture.set("az1.nb", "Logical_Router_Port", getTenantNames(tenant, 1).port, {
+      external_ids: { "ovn-ic-apply": "red", "ovn-ic-apply:options:ic-route-tag": "red" },
+    }),
+  "a sign of life": (fixture) =>
+    fixture
+      .set("ic.sb", "Availability_Zone", "az1", { nb_ic_cfg: 2 })
+      .set("az1.nb", "NB_Global", "az1", { external_ids: { "neutron:liveness_check_at": "now" } }),
+} satisfies Record<string, Change>;
+
+type ChangeName = keyof typeof CHANGES;
+type Step = readonly [name: ChangeName, tenant: number];
+/** How a state has read az2. */
+type Reading = "loaded" | "unread" | "peer";
+
+function buildState(steps: readonly Step[], count = TENANTS, reading: Reading = "loaded", mark = "") {
+  const fixture = buildFixture(count).set("ic.nb", "IC_NB_Global", "", { external_ids: { mark } });
+  for (const [name, tenant] of steps) CHANGES[name](fixture, tenant);
+  const { dumps } = fixture;
+  const zones = dumps.zones.flatMap((zone, i) => {
+    if (i === 0 || reading === "loaded") return zone;
+    return reading === "peer"
+      ? []
+      : { ...zone, sb: { database: "sb", remote: null, reason: "timeout" } as const };
+  });
+  return new DeploymentState({ ...dumps, zones });
+}
+
+type Side = readonly [steps: readonly Step[], reading?: Reading];
+
+/** Returns the number of changes. A difference in a shared row, which no trace reads, makes a comparison complete. */
+function expectCompleteResult([earlier, wasRead]: Side, [later, isRead]: Side): number {
+  const compare = (mark: string) =>
+    compareReachability(buildState(earlier, TENANTS, wasRead), buildState(later, TENANTS, isRead, mark));
+  const complete = compare("other");
+  expect(compare(""), JSON.stringify([earlier, wasRead, later, isRead])).toEqual(complete);
+  return complete.length;
+}
+
+// The cast is safe because `CHANGES` has no other keys.
+const NAMES = Object.keys(CHANGES) as ChangeName[];
+
+test.each(NAMES)("the comparison is complete if the states differ in %s", (name) => {
+  expectCompleteResult([[]], [[[name, 2]]]);
+});
+
+test("the comparison is complete if a tenant was deleted", () => {
+  expect(expectCompleteResult([[["a new tenant", 2]]], [[]])).toBeGreaterThan(0);
+});
+
+test("the reference for these tests selects all domains", () => {
+  const states = [buildState([]), buildState([], TENANTS, "loaded", "other")] as const;
+  expect(
+    groupDomains(states)
+      .flat()
+      .filter(selectChangedDomains(...states)),
+  ).toHaveLength(2 * TENANTS);
+});
+
+test("the comparison is complete after random changes, with unread zones and with peers", () => {
+  const random = createRandom(SEED);
+  const readings = ["loaded", "loaded", "loaded", "unread", "peer"] as const;
+  for (let round = 0; round < 15; round++) {
+    const [common = [], earlier = [], later = []] = [2, 3, 4].map((tenant): Step[] => [
+      [pickRandom(random, NAMES), tenant],
+    ]);
+    const wasRead = pickRandom(random, readings);
+    const isRead = random() < 0.7 ? wasRead : pickRandom(random, readings);
+    expectCompleteResult([[...common, ...earlier], wasRead], [[...common, ...later], isRead]);
+  }
+});
+
+test.each<[string, Side]>([
+  ["a policy", [[["a policy that cannot be evaluated", 2]]]],
+  ["a stopped ovn-northd", [[["a stopped ovn-northd", 2]]]],
+])("the paths that %s makes unknown are reported in equal states", (_, side) => {
+  expect(expectCompleteResult(side, side)).toBeGreaterThan(0);
+});
+
+test.each<[ChangeName, string[]]>([
+  ["nothing", []],
+  ["an owner", []],
+  ["a sign of life", []],
+  ["a policy", ["ts2"]],
+  ["a released port", ["ts2"]],
+  ["an address set", ["ts2", "ts3"]],
+  ["a new tenant", ["ts102"]],
+  ["a gateway", ["ts1", "ts2", "ts3", "ts4"]],
+])("a change of %s selects %j", (name, expected) => {
+  const states = [buildState([]), buildState([[name, 2]])] as const;
+  const isChanged = selectChangedDomains(...states);
+  const selected = groupDomains(states).filter((domains) => domains.some(isChanged));
+  expect(selected.flatMap(([first]) => first?.domain.transitSwitches ?? []).sort()).toEqual(expected);
+});
+
+async function countCallsOf(name: string, work: () => unknown): Promise<number> {
+  const calls = [...(await countCalls(work))].filter(([key]) => key.endsWith(` ${name}`));
+  return calls.reduce((sum, [, count]) => sum + count, 0);
+}
+
+test.each<[ChangeName, number]>([
+  ["an owner", 0],
+  ["a policy", 4],
+])("the selection among 40 domains after a change of %s needs %i searches", async (name, expected) => {
+  const states = [buildState([], 40), buildState([[name, 2]], 40)] as const;
+  const domains = groupDomains(states).flat();
+  expect(await countCallsOf("#followLinks", () => domains.filter(selectChangedDomains(...states)))).toBe(
+    expected,
+  );
+});
