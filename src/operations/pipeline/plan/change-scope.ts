@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from "node:util";
 import type { AnyRow, Change } from "ovsdb-client-ts";
 import { countUsedKeys, getMaxDatapathKeys } from "#analysis/doctor/facts/keys/tunnel-keys";
 import { findInconsistentZones } from "#analysis/doctor/index";
+import { listChangedColumns } from "#analysis/reachability/changed-rows";
 import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import { listStoredAssertions } from "#core/model/transit/assertions";
 import { getDatapathKeyUsage } from "#core/sync/plan/index";
@@ -62,12 +63,16 @@ export async function readChangeScope(
       edited.push({ database: edit.database, zone: edit.zone, change });
   if (edited.length === 0) return null;
 
-  const isShared = affectsAllDomains(session.deployment(), request, edited);
+  // An adoption can edit the rows of every domain without affecting any of them.
+  const effective = edited.filter(
+    ({ change: { table, old, new: row } }) => !old || !row || listChangedColumns(table, old, row).length > 0,
+  );
+  const isShared = affectsAllDomains(session.deployment(), request, effective);
   if (isShared && session.deployment().scope !== null) {
     await session.refresh({ isInterconnection: true });
     return "outdated";
   }
-  const seeds = selectEditedRows(edited);
+  const seeds = selectEditedRows(effective);
   const scope = isShared ? null : selectLinkedDomains([before, simulation.getState()], seeds);
   await session.refresh(scope ?? seeds);
   // If `isOwned` cannot assign an edited row to routing domains, the session must already have the row. A row

@@ -20,6 +20,14 @@ const ADD_SWITCH: DatabaseEdit<"icNb"> = {
   zone: null,
   fill: (txn) => void txn.insert("Transit_Switch", { name: "ts3" }),
 };
+const ADOPT_SWITCHES: DatabaseEdit<"icNb"> = {
+  database: "icNb",
+  zone: null,
+  fill: (txn) => {
+    for (const { _uuid } of [...txn.rows("Transit_Switch")])
+      txn.setKey("Transit_Switch", _uuid, "external_ids", "ovn-ic-apply", "red");
+  },
+};
 const RENAME_SWITCH: DatabaseEdit<"icNb"> = {
   database: "icNb",
   zone: null,
@@ -33,6 +41,8 @@ test.each<[string, ChangeRequest, string[] | null]>([
   ["no edit", { edits: [] }, null],
   ["an edit of a transit port", { edits: [PORT_EDIT] }, ["ts1"]],
   ["a new transit switch", { edits: [ADD_SWITCH] }, ["ts3"]],
+  ["an adoption", { edits: [ADOPT_SWITCHES] }, []],
+  ["an adoption and an edit of a transit port", { edits: [ADOPT_SWITCHES, PORT_EDIT] }, ["ts1"]],
   ["a renamed transit switch", { edits: [RENAME_SWITCH] }, ["ts2", "ts3"]],
   [
     "an edit of a port and of a zone's options",
