@@ -1,11 +1,13 @@
 /** Functions that look up a router's load balancers and the VIPs of those load balancers. */
 
 import type { Uuid } from "ovsdb-client-ts";
+import { setHas } from "ovsdb-client-ts/internal";
 import type { Prefix } from "../../net/prefix.ts";
 import { formatSupernet } from "../../net/prefix.ts";
 import { parseVip } from "../../net/vips.ts";
 import type { LoadBalancer, LoadBalancerGroup, LogicalRouter } from "../../schema/nb.ts";
 import { getOrCreate } from "../../util/maps.ts";
+import type { CountedIndex } from "../tables/counted-tables.ts";
 import { memoizeByIdentity, memoizePerPass } from "../tables/memoize.ts";
 import type { ChangeBatchContext, RowChange } from "../tables/row-changes.ts";
 import { isColumnChanged, oldAndNewRows, symmetricDifference } from "../tables/row-changes.ts";
@@ -59,14 +61,11 @@ export function listLoadBalancers(view: ZoneView, router: LoadBalancerOwner): Lo
 }
 
 /**
- * A cache of the networks that contain a load balancer's VIPs. The cache is keyed by prefix length and is
- * filled on demand.
- */
-const getVipNetworkCache = memoizeByIdentity((_: LoadBalancer) => new Map<number, ReadonlySet<string>>());
-
-/**
  * Searches a router's load balancers and returns the first one that has a VIP in the given network. `text` is
  * the canonical text form of that network.
+ *
+ * There is one index for each prefix length. An index is built on first use, so a network without VIPs costs one
+ * lookup, however many load balancers the router has.
  */
 export function findCoveredLoadBalancer(
   view: ZoneView,
@@ -74,37 +73,47 @@ export function findCoveredLoadBalancer(
   { length }: Prefix,
   text: string,
 ): LoadBalancer | undefined {
-  const loadBalancers = listLoadBalancersCached(view, router);
-  if (loadBalancers.length === 0) return undefined;
-  // Use linear scans at first. Build an index of all VIPs once the total cost of the scans in this
-  // reconciliation pass reaches the cost of building the index.
-  const budget = getScanBudget(view, loadBalancers, length);
-  if (budget.cost <= 0) return indexLoadBalancersByNetwork(view, loadBalancers, length).get(text);
-  budget.cost -= loadBalancers.length;
-  return loadBalancers.find((loadBalancer) => getVipNetworks(loadBalancer, length).has(text));
+  if (router.load_balancer.length + router.load_balancer_group.length === 0) return undefined;
+  const index = getVipNetworkIndex(view, length);
+  const count = index.count(text);
+  if (count === 0) return undefined;
+  // Tenants may use the same VIPs, so search whichever is shorter: the owner's list or the index entry.
+  for (const { load_balancer: uuids } of listOwnerAndGroups(view, router)) {
+    const candidates = uuids.length <= count ? uuids : listSortedUuids(view, index, text);
+    for (const uuid of candidates) {
+      const row = setHas(uuids, uuid) ? view.nb.Load_Balancer.get(uuid) : undefined;
+      if (row !== undefined && getVipNetworks(row, length).has(text)) return row;
+    }
+  }
+  return undefined;
 }
 
-const listLoadBalancersCached = memoizePerPass(listLoadBalancers);
+const getVipNetworkIndex = memoizePerPass((view: ZoneView, length: number) =>
+  view.nb.Load_Balancer.indexBy(`VIP network /${length}`, createKeyFunction(length)),
+);
 
+/** The table keeps the returned function, which therefore must not refer to a view. */
+function createKeyFunction(length: number): (loadBalancer: LoadBalancer) => string[] {
+  return (loadBalancer) => [...getVipNetworks(loadBalancer, length)];
+}
+
+const listSortedUuids = memoizePerPass((_: ZoneView, index: CountedIndex<LoadBalancer>, network: string) =>
+  index
+    .find(network)
+    .map(({ _uuid }) => _uuid)
+    .sort(),
+);
+
+/** Counts the VIPs of the load balancers. */
 export function countVips(loadBalancers: readonly LoadBalancer[]): number {
   return loadBalancers.reduce((sum, { vips }) => sum + vips.size, 0);
 }
 
-const getScanBudget = memoizePerPass(
-  (_: ZoneView, loadBalancers: readonly LoadBalancer[], _length: number) => ({
-    cost: countVips(loadBalancers),
-  }),
-);
-
-const indexLoadBalancersByNetwork = memoizePerPass(
-  (_: ZoneView, loadBalancers: readonly LoadBalancer[], length: number) => {
-    const first = new Map<string, LoadBalancer>();
-    for (const loadBalancer of loadBalancers)
-      for (const network of getVipNetworks(loadBalancer, length))
-        if (!first.has(network)) first.set(network, loadBalancer);
-    return first;
-  },
-);
+/**
+ * A cache of the networks that contain a load balancer's VIPs. The cache is keyed by prefix length and is
+ * filled on demand.
+ */
+const getVipNetworkCache = memoizeByIdentity((_: LoadBalancer) => new Map<number, ReadonlySet<string>>());
 
 function getVipNetworks(loadBalancer: LoadBalancer, length: number): ReadonlySet<string> {
   const byLength = getVipNetworkCache(loadBalancer);

@@ -52,8 +52,8 @@ function withDynamic(n: number): FixtureRows {
   });
 }
 
-const loadBalancer = (name: string): FixtureRows => ({
-  nb: { Load_Balancer: [{ name, vips: { "10.96.0.1:443": "" } }] },
+const loadBalancer = (name: string, address = "10.96.0.1"): FixtureRows => ({
+  nb: { Load_Balancer: [{ name, vips: { [`${address}:443`]: "" } }] },
 });
 
 interface ScalingCase {
@@ -92,6 +92,13 @@ const SCALING_CASES: readonly ScalingCase[] = [
     name: "have a dynamic route to the offered network",
     reconciler: learnedRouteReconciler,
     buildRows: (n) => mergeRows(withDynamic(n), icRoute(n)),
+    does: none,
+  },
+  {
+    name: "have a VIP in the offered network",
+    reconciler: learnedRouteReconciler,
+    buildRows: (n) =>
+      mergeRows(tenant(n, { load_balancer: [`lb${n}`] }), loadBalancer(`lb${n}`, "10.2.0.1"), icRoute(n)),
     does: none,
   },
   {
@@ -193,6 +200,37 @@ describe("the cost is linear in the number of", () => {
       },
     );
   });
+});
+
+it("a route is learned until a VIP moves into it, without reading the other load balancers", () => {
+  const run = (count: number) => {
+    const names = Array.from({ length: count }, (_, n) => `lb${n}`);
+    const zone = new MemoryZone(
+      mergeRows(
+        twoZones(OPTIONS),
+        tenant(0, { load_balancer: names.slice(count / 2), load_balancer_group: ["group"] }),
+        { nb: { Load_Balancer_Group: [{ name: "group", load_balancer: names.slice(0, count / 2) }] } },
+        ...names.map((name) => loadBalancer(name)),
+        loadBalancer("unused", "10.2.0.1"),
+        icRoute(0),
+      ),
+    );
+    const plan = () => summarizePlans(learnedRouteReconciler, zone.view).operations.length;
+    const moveVip = (uuid: string, address: string) => {
+      zone.edit("nb", [{ update: "Load_Balancer", uuid, row: { vips: { [address]: "" } } }]);
+      return plan();
+    };
+    const last = `lb${count - 1}`;
+    expect([
+      plan(),
+      moveVip("lb0", "10.2.0.2"),
+      moveVip("lb0", "10.2.1.2"),
+      moveVip(last, "10.2.0.3"),
+      moveVip(last, "10.2.1.3"),
+    ]).toEqual([1, 0, 1, 0, 1]);
+    return zone.view.reads.rows;
+  };
+  expect(run(100)).toBe(run(10));
 });
 
 describe.each([learnedRouteReconciler, advertisedRouteReconciler])(
