@@ -15,6 +15,8 @@ const MAX_SHARED_STRINGS = 256;
 
 export class ColumnDecoder {
   readonly #column: ColumnSchema;
+  /** Whether the column's value can be a single string, which is its own JSON encoding. */
+  readonly #holdsString: boolean;
   /** The most recently decoded value. */
   #last: Datum;
   /** The strings that have been decoded; null if there were more than `MAX_SHARED_STRINGS`. */
@@ -22,6 +24,8 @@ export class ColumnDecoder {
 
   constructor(column: ColumnSchema) {
     this.#column = column;
+    this.#holdsString =
+      column.key.type === "string" && (column.kind === "scalar" || column.kind === "optional");
     this.#last = defaultDatum(column);
   }
 
@@ -31,6 +35,10 @@ export class ColumnDecoder {
    * @throws ProtocolError when the JSON is not a value of the column's type.
    */
   decode(json: unknown): Datum {
+    if (typeof json === "string" && this.#holdsString) {
+      if (json !== this.#last) this.#last = this.#share(json);
+      return this.#last;
+    }
     if (jsonEqualsDatum(json, this.#last, this.#column)) return this.#last;
     const datum = decodeDatum(json, this.#column);
     if (typeof datum === "string") this.#last = this.#share(datum);

@@ -171,7 +171,7 @@ export class RowLayout {
   #decodeColumn(uuid: Uuid, value: unknown, { decoder }: ColumnLayout): Datum {
     try {
       const datum = decoder.decode(value);
-      return this.#sent?.shareUuids(datum) ?? datum;
+      return typeof datum === "object" ? (this.#sent?.shareUuids(datum) ?? datum) : datum;
     } catch (cause) {
       const text = cause instanceof Error ? cause.message : String(cause);
       throw new ProtocolError(`table ${this.table}, row ${uuid}: ${text}`, { cause });

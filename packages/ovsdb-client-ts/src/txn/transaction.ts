@@ -389,8 +389,9 @@ export class Transaction<S extends OvsSchema = OvsSchema, M extends OvsSchema = 
    */
   *rows<T extends TableName<M>>(table: T): IterableIterator<Row<M, T>> {
     for (const row of this.#host.rows(table)) {
-      const seen = this.get<T>(table, row._uuid as Uuid<T>);
-      if (seen !== undefined) yield seen;
+      const seen = this.#rows.has(row._uuid) ? this.get<T>(table, row._uuid as Uuid<T>) : row;
+      // The cast is safe for the same reason as in `get`.
+      if (seen !== undefined) yield seen as Row<M, T>;
     }
     for (const pending of this.#rows.values()) {
       if (pending.kind !== "insert" || pending.table.name !== table) continue;
