@@ -15,8 +15,12 @@ export type DatumType = Pick<ColumnSchema, "kind" | "key" | "value">;
  * @example formatDatum(["a", "b c"], column); // '[a, "b c"]'
  */
 export function formatDatum(datum: Datum, type: DatumType): string {
+  if (typeof datum === "object") return formatCollection(datum, type);
   // Fast path: most values are single atoms, and a table may have a million of them.
-  if (typeof datum !== "object") return formatAtom(datum, type.key.type === "uuid");
+  return type.key.type === "uuid" ? String(datum) : formatAtom(datum);
+}
+
+function formatCollection(datum: Datum, type: DatumType): string {
   const elements = datumToElements(datum);
   const [open, close] = selectBrackets(type, elements.length);
   const texts = elements.map(([key, value]) => {

@@ -65,19 +65,27 @@ function selectCellFormatter(style: OutputStyle): CellFormatter {
 }
 
 /**
- * Formats one row at a time, because tables can be large. If a cell has the same value as the cell above it,
- * the formatted text is reused.
+ * Formats the cells of each row, and returns the results of `formatRow`. If a cell has the same value as the cell
+ * above it, the formatted text is reused. `formatRow` must not keep or change its argument, which is reused too.
  */
-function* formatCells({ columns, rows }: OutputTable, cell: CellFormatter): Generator<readonly string[]> {
+function formatRows<R>(
+  { columns, rows }: OutputTable,
+  formatCell: (datum: Datum, type: DatumType, column: number) => string,
+  formatRow: (texts: readonly string[]) => R,
+): R[] {
+  const results: R[] = [];
+  const texts: string[] = [];
   let above: readonly Datum[] = [];
-  let texts: readonly string[] = [];
   for (const row of rows) {
-    texts = columns.map(
-      ({ type }, i) => (row[i] === above[i] ? texts[i] : null) ?? cell(row[i] ?? null, type),
-    );
+    for (let i = 0; i < columns.length; i++) {
+      const column = columns[i];
+      const datum = row[i] ?? null;
+      if (datum !== above[i] && column !== undefined) texts[i] = formatCell(datum, column.type, i);
+    }
     above = row;
-    yield texts;
+    results.push(formatRow(texts));
   }
+  return results;
 }
 
 /**
@@ -86,7 +94,7 @@ function* formatCells({ columns, rows }: OutputTable, cell: CellFormatter): Gene
  */
 function formatColumns(table: OutputTable, style: OutputStyle): string {
   const headings = table.columns.map(({ heading }) => heading);
-  const body = [...formatCells(table, selectCellFormatter(style))];
+  const body = formatRows(table, selectCellFormatter(style), (texts) => texts.slice());
   const lines = style.headings ? [headings, ...body] : body;
   const limit = style.maxColumnWidth === 0 ? Number.POSITIVE_INFINITY : style.maxColumnWidth;
   const widths = headings.map((heading, column) => {
@@ -118,20 +126,19 @@ function trimTrailingSpaces(text: string): string {
 
 function formatList(table: OutputTable, style: OutputStyle): string {
   const heads = table.columns.map(({ heading }) => (style.headings ? `${heading.padEnd(20)}: ` : ""));
-  let result = "";
-  for (const texts of formatCells(table, selectCellFormatter(style))) {
-    const lines = texts.map((text, index) => `${heads[index]}${text}\n`).join("");
-    result += result === "" ? lines : `\n${lines}`;
-  }
-  return result;
+  const cell = selectCellFormatter(style);
+  return formatRows(
+    table,
+    (datum, type, column) => `${heads[column]}${cell(datum, type)}\n`,
+    (lines) => lines.join(""),
+  ).join("\n");
 }
 
 function formatCsv(table: OutputTable, style: OutputStyle): string {
   const cell = selectCellFormatter(style);
-  let result = style.headings ? `${table.columns.map(({ heading }) => quoteCsv(heading)).join(",")}\n` : "";
-  for (const texts of formatCells(table, (datum, type) => quoteCsv(cell(datum, type))))
-    result += `${texts.join(",")}\n`;
-  return result;
+  const line = (texts: readonly string[]) => `${texts.join(",")}\n`;
+  const head = style.headings ? line(table.columns.map(({ heading }) => quoteCsv(heading))) : "";
+  return head + formatRows(table, (datum, type) => quoteCsv(cell(datum, type)), line).join("");
 }
 
 function quoteCsv(text: string): string {
@@ -139,18 +146,16 @@ function quoteCsv(text: string): string {
 }
 
 function formatHtml(table: OutputTable, style: OutputStyle): string {
-  const line = (element: string, texts: readonly string[]) =>
-    `  <tr>\n${texts.map((text) => `    <${element}>${text}</${element}>\n`).join("")}  </tr>\n`;
+  const element = (name: string, text: string) => `    <${name}>${text}</${name}>\n`;
+  const line = (elements: readonly string[]) => `  <tr>\n${elements.join("")}  </tr>\n`;
   const headings = table.columns.map(({ heading }) => heading);
-  const head = style.headings ? line("th", headings.map(escapeHtml)) : "";
-  let body = "";
-  for (const texts of formatCells(table, selectCellFormatter(style))) {
-    const linked = texts.map((text, column) =>
-      headings[column] === "_uuid" ? formatUuidAnchor(text) : linkUuids(text),
-    );
-    body += line("td", linked);
-  }
-  return `<table border=1>\n${head}${body}</table>\n`;
+  const head = style.headings ? line(headings.map((heading) => element("th", escapeHtml(heading)))) : "";
+  const cell = selectCellFormatter(style);
+  const formatCell = (datum: Datum, type: DatumType, column: number) => {
+    const text = cell(datum, type);
+    return element("td", headings[column] === "_uuid" ? formatUuidAnchor(text) : linkUuids(text));
+  };
+  return `<table border=1>\n${head}${formatRows(table, formatCell, line).join("")}</table>\n`;
 }
 
 const HTML_ENTITIES: Readonly<Record<string, string>> = {
@@ -179,7 +184,7 @@ function linkUuids(text: string): string {
 
 /** With `--pretty`, closing brackets stay on the last element's line, as in OVS. */
 function formatJson(table: OutputTable, style: OutputStyle): string {
-  const rows = Array.from(formatCells(table, formatJsonDatum), (texts) => `[${texts.join(",")}]`);
+  const rows = formatRows(table, formatJsonDatum, (texts) => `[${texts.join(",")}]`);
   const headings = table.columns.map(({ heading }) => JSON.stringify(heading));
   const text = `{"data":[${rows.join(",")}],"headings":[${headings.join(",")}]}`;
   return `${style.pretty ? indentJson(text) : text}\n`;
