@@ -3,7 +3,7 @@ export { parseColumnKey, parseColumnKeyValue, parseColumnName } from "./column-a
 export { buildWhereClause, createRowPredicate } from "./conditions.ts";
 export {
   findRecord,
-  getVisibleRows,
+  listVisibleRows,
   monitorRecordColumns,
   monitorRecords,
   requireRecord,

@@ -17,9 +17,10 @@ function isUuidPrefix(id: string): boolean {
   return isUuid(id.toLowerCase() + ZERO_UUID.slice(id.length));
 }
 
-/** Yields the rows of a table, except the rows that were destroyed by earlier commands. */
-export function* getVisibleRows({ txn, destroyed }: CommandContext, table: TableSchema): Generator<AnyRow> {
-  for (const row of txn.rows(table.name)) if (!destroyed.has(row._uuid)) yield row;
+/** Returns the rows of a table, except the rows that were destroyed by earlier commands. */
+export function listVisibleRows({ txn, destroyed }: CommandContext, table: TableSchema): AnyRow[] {
+  const rows = [...txn.rows(table.name)];
+  return destroyed.size === 0 ? rows : rows.filter((row) => !destroyed.has(row._uuid));
 }
 
 /** Monitors the rows and columns needed to look up `ids`. */
@@ -83,7 +84,7 @@ export function findRecord(context: CommandContext, table: TableSchema, id: stri
     if (row !== undefined && !context.destroyed.has(uuid)) return row;
   }
   if (id === ".") {
-    const [row, ...others] = getVisibleRows(context, table);
+    const [row, ...others] = listVisibleRows(context, table);
     if (row !== undefined && others.length === 0) return row;
   }
   for (const column of getNameColumns(context, table)) {
@@ -119,7 +120,7 @@ function findByName(
 }
 
 function findByPartialUuid(context: CommandContext, table: TableSchema, part: string): AnyRow | undefined {
-  const rows = [...getVisibleRows(context, table)].filter((row) => row._uuid.startsWith(part));
+  const rows = listVisibleRows(context, table).filter((row) => row._uuid.startsWith(part));
   const [first, second] = rows.sort((a, b) => compareAtoms(a._uuid, b._uuid));
   if (first === undefined || second === undefined) return first;
   throw new CommandError(

@@ -20,6 +20,11 @@ export function isBulkCommandLine({ commands }: Pick<ParsedCommandLine, "command
   return commands.length >= BULK_COMMAND_THRESHOLD;
 }
 
+/** Returns whether a command line may write many rows, because it has many commands or destroys a whole table. */
+export function mayWriteManyRows(line: Pick<ParsedCommandLine, "commands">): boolean {
+  return isBulkCommandLine(line) || line.commands.some(({ options }) => options.has("all"));
+}
+
 /** Runs `act`. If it throws a CommandError, adds the index of the command to the error. */
 export function withCommandIndex(index: number, act: () => void): void {
   try {

@@ -9,7 +9,7 @@ import type { OvsdbClient, OvsSchema, Replica } from "ovsdb-client-ts";
 import { ConnectionError, OvsdbError, ProtocolError } from "ovsdb-client-ts";
 import { CommandError } from "#commands/shared/index";
 import type { ParsedCommandLine } from "./command-line.ts";
-import { isBulkCommandLine } from "./command-line.ts";
+import { mayWriteManyRows } from "./command-line.ts";
 import { handleCommitResult } from "./commit-result.ts";
 import { connectionFailedError } from "./connect.ts";
 import type { Prerequisites } from "./prerequisites.ts";
@@ -42,7 +42,7 @@ export async function executeCommandLine(
   try {
     const requests = collectPrerequisites(line, host.client.serverSchema);
     // Closing the replica at the commit avoids the cost of receiving updates for the transaction's own changes.
-    const last = host.isExclusive === true && isBulkCommandLine(line) && !line.settings.wait;
+    const last = host.isExclusive === true && mayWriteManyRows(line) && !line.settings.wait;
     if ((await executeWithReplica(host.acquireReplica(requests), host, line, print, last)) === "retry")
       await executeWithReplica(host.acquireReplica(requests), host, line, print, false);
   } catch (error) {

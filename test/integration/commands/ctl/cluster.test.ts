@@ -256,6 +256,21 @@ test.each([
   expect(rows(stdout)).toEqual(rows(expected.stdout));
 });
 
+test.each(["cutWhen", "cutBefore"] as const)(
+  "--all destroy of a large table succeeds after %s",
+  async (how) => {
+    const { server, proxy, cut } = await cutAtCommit(how);
+    await nbctlInHost(
+      server.remote,
+      ...Array.from({ length: 300 }, (_, n) => ["--", "ts-add", `ts${n}`]).flat(),
+    );
+    const ended = await nbctlInHost(proxy.remote, "--all", "destroy", "Transit_Switch");
+    await cut;
+    expect(ended).toMatchObject({ stderr: "", status: 0 });
+    expect((await nbctlInHost(server.remote, "ts-list")).stdout).toBe("");
+  },
+);
+
 test.each([true, false])("a canceled transaction is applied once (committed: %s)", async (commits) => {
   const server = await startStandalone({ schema });
   onTestFinished(() => server.stop());

@@ -40,14 +40,23 @@ export function monitorOutputColumns(context: PrerequisiteContext, table: TableS
   );
 }
 
+/** Builds a table with the given columns of each row. A null column represents `_uuid`. */
 export function buildOutputTable(
   rows: readonly AnyRow[],
   columns: readonly (ColumnSchema | null)[],
 ): OutputTable {
+  const names = columns.map((column) => column?.name ?? "_uuid");
+  const cells: Datum[][] = [];
+  // Nested calls of `map` take the executable's compiler longer to optimize than these loops take to run.
+  for (const row of rows) {
+    const data: Datum[] = [];
+    for (const name of names) data.push(row[name] ?? null);
+    cells.push(data);
+  }
   return {
     columns: columns.map((column) =>
       column === null ? UUID_COLUMN : { heading: column.name, type: column },
     ),
-    rows: rows.map((row) => columns.map((column): Datum => row[column?.name ?? "_uuid"] ?? null)),
+    rows: cells,
   };
 }

@@ -10,7 +10,7 @@ import {
   buildWhereClause,
   createRowPredicate,
   findTable,
-  getVisibleRows,
+  listVisibleRows,
   monitorRecords,
   parseColumnName,
   requireRecord,
@@ -61,7 +61,13 @@ function printRows(context: CommandContext, table: TableSchema, rows: readonly A
 
 /** Returns all rows of a table, sorted by UUID so that the output is deterministic. */
 function getSortedRows(context: CommandContext, table: TableSchema): AnyRow[] {
+  const byUuid = new Map<string, AnyRow>();
+  for (const row of listVisibleRows(context, table)) byUuid.set(row._uuid, row);
+  const sorted: AnyRow[] = [];
   // Sorting plain strings is three times faster than sorting rows with a comparator.
-  const uuids = Array.from(getVisibleRows(context, table), (row) => row._uuid).sort();
-  return uuids.flatMap((uuid) => context.txn.get(table.name, uuid) ?? []);
+  for (const uuid of [...byUuid.keys()].sort()) {
+    const row = byUuid.get(uuid);
+    if (row !== undefined) sorted.push(row);
+  }
+  return sorted;
 }
