@@ -18,6 +18,7 @@ import {
   benchManySwitches,
   benchShow,
   benchSingleCommands,
+  benchWholeTable,
   findUpstreamProgram,
 } from "./ctl/scenarios.ts";
 import type { MetricRow } from "./sync/report.ts";
@@ -61,6 +62,7 @@ const results = [
   ...(await withServer(withSwitches(10), (remote) => benchAddSwitch(remote, 10))),
   ...(await withServer(withSwitches(500), (remote) => benchAddSwitch(remote, 500))),
   ...(await withServer(withSwitches(5), benchManyCommands)),
+  ...(await withServer(withSwitches(10_000), (remote) => benchWholeTable(remote, 10_000))),
   ...(await withServer(withSwitches(SIZES.switches), benchManySwitches)),
 ];
 for (const shown of SHOW_SIZES) {

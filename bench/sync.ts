@@ -133,9 +133,13 @@ function describeScenario({ name, dataset }: SyncScenario): string {
       ? [`${otherZones} other zone${otherZones === 1 ? "" : "s"} with ${portsPerZone} ports on each`]
       : [];
   const unrelatedPorts = unrelated > 0 ? [`${unrelated} unrelated ports with bindings`] : [];
+  const loadBalancers =
+    dataset.loadBalancers === undefined ? [] : [`${dataset.loadBalancers} load balancers`];
   const all = `${switches} switch${switches === 1 ? "" : "es"}`;
   const own = attached === switches ? all : `${all}, attached to ${attached}`;
-  return [`${name}: ${dataset.routes} routes on ${own}`, ...zones, ...unrelatedPorts].join("; ");
+  return [`${name}: ${dataset.routes} routes on ${own}`, ...zones, ...unrelatedPorts, ...loadBalancers].join(
+    "; ",
+  );
 }
 
 const ownVariant = nodeVariant(undefined, undefined, values.profile);

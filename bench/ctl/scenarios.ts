@@ -11,7 +11,7 @@ import { programAt } from "../upstream.ts";
 import type { ShowSize } from "./databases.ts";
 import { SIZES } from "./databases.ts";
 import type { CommandUnderTest, SampleSummary } from "./measure.ts";
-import { measureCommands, measureUsage, summarize } from "./measure.ts";
+import { measureCommands, measureUsage, summarize, timeCommand } from "./measure.ts";
 
 const RUNS = 21;
 const SLOW_SCENARIO_RUNS = 3;
@@ -179,6 +179,25 @@ export function benchManyCommands(remote: string): CtlBenchResult[] {
     SLOW_SCENARIO_RUNS,
     { before },
   );
+}
+
+/** Measures commands that read or delete many of the `count` switches in a database. */
+export function benchWholeTable(remote: string, count: number): CtlBenchResult[] {
+  const db = `--db=${remote}`;
+  const forSwitches = (step: number, ...words: string[]) =>
+    Array.from({ length: count / step }, (_, n) => ["--", ...words, `ts${n * step}`]).flat();
+  const command = [...nodeCommand("ovn-ic-nbctl"), db, ...forSwitches(1, "--may-exist", "ts-add")];
+  const before = () => void timeCommand({ name: "restoring the switches", command });
+  const scenario = (what: string, words: readonly string[]) =>
+    createScenario(`${what}, ${count} switches`, "ovn-ic-nbctl", [db, ...words]);
+  const deletions = [
+    scenario("--all destroy", ["--all", "destroy", "Transit_Switch"]),
+    scenario(`${count / 10} ts-del, one line`, forSwitches(10, "ts-del")),
+  ];
+  return [
+    ...runScenario([scenario("list", ["list", "Transit_Switch"])], RUNS),
+    ...runScenario(deletions, SLOW_SCENARIO_RUNS, { before }),
+  ];
 }
 
 /** Measures a lookup by name in a large table. */

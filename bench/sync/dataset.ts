@@ -28,6 +28,8 @@ export interface Dataset {
   readonly remoteBindings: boolean;
   /** Whether a real ovn-northd runs. If so, SB starts without datapaths and port bindings. */
   readonly northd?: boolean;
+  /** The number of load balancers, each with one VIP. All local routers use them through one group. */
+  readonly loadBalancers?: number;
   /** Whether each remote route is an aggregate. */
   readonly aggregates?: boolean;
 }
@@ -71,6 +73,8 @@ const ROW_KINDS = [
   "global",
   "addedPort",
   "ownRoute",
+  "loadBalancer",
+  "loadBalancerGroup",
 ] as const;
 
 /** Returns the UUID of the n-th object of the given kind. */
@@ -198,6 +202,7 @@ function* nbRows(dataset: Dataset): Generator<RowInsert> {
     uuid: makeUuid("global", 0),
     row: { name: LOCAL_ZONE_NAME, options },
   };
+  if (dataset.loadBalancers !== undefined) yield* loadBalancerRows(dataset.loadBalancers);
   for (const n of range(dataset.switches)) {
     const name = switchName(n);
     const attached = n < dataset.attached;
@@ -206,6 +211,16 @@ function* nbRows(dataset: Dataset): Generator<RowInsert> {
     yield { database, table: "Logical_Switch", uuid: makeUuid("ls", n), row };
     if (attached) yield* routerRows(dataset, n);
   }
+}
+
+function* loadBalancerRows(count: number): Generator<RowInsert> {
+  const database = "nb";
+  for (const n of range(count)) {
+    const row = { name: `lb${n}`, vips: { [`198.18.${n >> 8}.${n & 255}:80`]: "192.168.0.10:8080" } };
+    yield { database, table: "Load_Balancer", uuid: makeUuid("loadBalancer", n), row };
+  }
+  const row = { name: "services", load_balancer: range(count).map((n) => makeUuid("loadBalancer", n)) };
+  yield { database, table: "Load_Balancer_Group", uuid: makeUuid("loadBalancerGroup", 0), row };
 }
 
 /** Yields a router with a transit port and a local port. */
@@ -232,6 +247,7 @@ function* routerRows(dataset: Dataset, n: number): Generator<RowInsert> {
     name: `lr${n}`,
     ports,
     static_routes: own.map((routeNumber) => makeUuid("ownRoute", routeNumber)),
+    load_balancer_group: dataset.loadBalancers === undefined ? [] : [makeUuid("loadBalancerGroup", 0)],
   };
   yield { database, table: "Logical_Router", uuid: makeUuid("lr", n), row: router };
 }

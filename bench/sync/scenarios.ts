@@ -70,6 +70,9 @@ export const SCENARIOS: readonly SyncScenario[] = [
     false,
   ),
   defineScenario("zones", { switches: 1, routes: 1000, otherZones: 50, portsPerZone: 100 }, ["route"], false),
+  ...[300, 3000].map((loadBalancers) =>
+    defineScenario(`LB=${loadBalancers}`, { routes: 1000, loadBalancers }, ["route"], false),
+  ),
   defineScenario("tenants", { switches: 1000, routes: 20_000, samePrefixes: true }, ["route", "warm"], true),
   defineScenario("ipv6", { switches: 200, routes: 20_000, ipv6: true }, ["route", "warm"], true),
   defineScenario("advertising", { switches: 200, ownRoutes: 100 }, ["network"], true),
