@@ -19,11 +19,10 @@ import { findAttachedSwitch, hasReroutePolicy, isExternalPort } from "#core/mode
 import { listSwitchPorts } from "#core/model/workloads/switch-ports";
 import { parseNexthop, parseRoutePrefix, prefixesOverlap } from "#core/net/prefix";
 import type { LogicalRouterPort, LogicalRouterStaticRoute, LogicalSwitch } from "#core/schema/nb";
-import { selectDistinct } from "#core/util/group-by";
 import { getOrCreate } from "#core/util/maps";
 import type { ZoneRouter } from "#deployment/domains/domain-rows";
 import { getDomainRows } from "#deployment/domains/domain-rows";
-import { listAdvertisablePrefixes } from "../probes/configured-routes.ts";
+import { createAdvertisingTest } from "../probes/configured-routes.ts";
 import type { DomainState } from "./domains.ts";
 import type { NetworkState, PathEnd } from "./networks.ts";
 
@@ -54,17 +53,19 @@ const getShareTest = memoizeByIdentity((state: DomainState): ((network: NetworkS
   const { deployment, domain, routers, lostAttachments } = state;
   const owners = [...routers, ...lostAttachments];
   if (domain.transitRouters.length > 0 || owners.some(mayForwardAnywhere)) return () => true;
-  const routed = [
-    ...owners.flatMap(listInnerRoutes),
-    ...getDomainRows(deployment, [domain]).listRoutes(),
-  ].flatMap(({ ip_prefix }) => parseRoutePrefix(ip_prefix) ?? []);
-  const prefixes = selectDistinct([...routed, ...listAdvertisablePrefixes(state)], ({ words, length }) =>
-    [words, length].join(),
+  const routes = [...owners.flatMap(listInnerRoutes), ...getDomainRows(deployment, [domain]).listRoutes()];
+  const routed = [...new Set(routes.map(({ ip_prefix }) => ip_prefix))].flatMap(
+    (text) => parseRoutePrefix(text) ?? [],
   );
+  const mayAdvertise = createAdvertisingTest(state);
   // The tenants of a hub have the same provider networks.
   const results = new Map<string, boolean>();
   return ({ key, prefix }) =>
-    getOrCreate(results, key, () => prefixes.some((other) => prefixesOverlap(other, prefix)));
+    getOrCreate(
+      results,
+      key,
+      () => routed.some((other) => prefixesOverlap(other, prefix)) || mayAdvertise(prefix),
+    );
 });
 
 /** Checks whether a router may pass packets to another router, regardless of the destinations of its static routes. */

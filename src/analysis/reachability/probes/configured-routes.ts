@@ -15,7 +15,7 @@ import {
 import { hasReroutePolicy } from "#core/model/routing/next-hops";
 import { findTransitSwitchOfRouterPort } from "#core/model/transit/transit-ports";
 import type { Address, Prefix } from "#core/net/prefix";
-import { formatAddress, parseRoutePrefix, prefixContains } from "#core/net/prefix";
+import { formatAddress, parseRoutePrefix, prefixContains, prefixesOverlap } from "#core/net/prefix";
 import { ROUTE_TAG_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouterPort } from "#core/schema/nb";
 import { checkTag, DISCARD_WARNINGS, passesPrefixRules } from "#core/sync/reconcilers/index";
@@ -35,9 +35,12 @@ import type { LocatedNetwork } from "../ends/networks.ts";
 type Part = RoutingDomain | null;
 
 /** A router port that is on a transit switch, or that a fault has disconnected from it. */
-interface IntendedAttachment extends Omit<ZoneRouter, "zone"> {
+interface IntendedPort extends Omit<ZoneRouter, "zone"> {
   readonly routerPort: LogicalRouterPort;
   readonly transit: string;
+}
+
+interface IntendedAttachment extends IntendedPort {
   readonly part: Part;
   /** Caches `listNextParts` by address, because all tenants of a hub can have the same prefixes. */
   readonly nextParts: Map<string, Part[]>;
@@ -69,13 +72,13 @@ export function mayRouteTo(source: LocatedNetwork, target: LocatedNetwork, addre
   return false;
 }
 
-/** Lists the prefixes that the filters of a domain's ports allow to be advertised, whether or not a fault withholds them. */
-export function listAdvertisablePrefixes(domain: DomainState): Prefix[] {
-  return [...indexAttachments(domain).byTransit.values()]
-    .flat()
-    .flatMap((port) =>
-      listOwnPrefixes(port).filter((prefix) => passesPrefixRules("adv", { view: port.view, port, prefix })),
-    );
+/** Returns a test for whether the filters let a port advertise a route that overlaps a prefix, even if a fault withholds it. */
+export function createAdvertisingTest(domain: DomainState): (target: Prefix) => boolean {
+  const offers = [...domain.routers, ...domain.lostAttachments]
+    .flatMap((owner) => listIntendedPorts(domain, owner))
+    .flatMap((port) => listOwnPrefixes(port).map((prefix) => ({ view: port.view, port, prefix })));
+  return (target) =>
+    offers.some((offer) => prefixesOverlap(offer.prefix, target) && passesPrefixRules("adv", offer));
 }
 
 /** Lists the parts to which a port may send a packet. null stands for a zone that was not read. */
@@ -94,7 +97,9 @@ function findPart({ deployment }: DomainState, owner: ZoneRouter | null): Part {
 
 const indexAttachments = memoizeByIdentity((domain: DomainState) => {
   const all = [...domain.routers, ...domain.lostAttachments].flatMap((owner) =>
-    listAttachments(domain, owner),
+    listIntendedPorts(domain, owner).map(
+      (port): IntendedAttachment => ({ ...port, part: findPart(domain, owner), nextParts: new Map() }),
+    ),
   );
   const byPart = groupByKeys(all, ({ part }) => [part]);
   const isOpaque = (part: Part) => {
@@ -104,16 +109,14 @@ const indexAttachments = memoizeByIdentity((domain: DomainState) => {
   return { byPart, byTransit: groupByKeys(all, ({ transit }) => [transit]), isOpaque };
 });
 
-function listAttachments(domain: DomainState, owner: ZoneRouter): IntendedAttachment[] {
+function listIntendedPorts(domain: DomainState, owner: ZoneRouter): IntendedPort[] {
   const { view } = omitIgnoredOptions(domain.deployment).loadedZones.get(owner.zone) ?? owner;
   const router = view.nb.Logical_Router.get(owner.router._uuid) ?? owner.router;
   return listRouterPorts(view, router).flatMap((routerPort) => {
     const transit =
       findTransitSwitchOfRouterPort(view, routerPort) ??
       (isDisconnectedGatewayPort(view, routerPort) ? findFormerSwitch(view, routerPort) : undefined);
-    return transit === undefined
-      ? []
-      : { view, router, routerPort, transit, part: findPart(domain, owner), nextParts: new Map() };
+    return transit === undefined ? [] : { view, router, routerPort, transit };
   });
 }
 
@@ -138,7 +141,7 @@ function hasOwnRoute({ view, router, routerPort }: IntendedAttachment, address: 
 }
 
 /** Lists the prefixes that a port could advertise. Routes that were learned from other zones are never advertised. */
-const listOwnPrefixes = memoizeByIdentity((port: IntendedAttachment): Prefix[] => {
+const listOwnPrefixes = memoizeByIdentity((port: IntendedPort): Prefix[] => {
   const { view, router } = port;
   const routes = [...listOwnStaticRoutes(view, router), ...listDynamicRoutes(view, router)];
   return [
