@@ -217,21 +217,19 @@ async function varyZone(zone: TenantZone, remotes: string, tenants: number): Pro
   }
 }
 
-/** Claims the new VM ports and hub ports, as ovn-controller would. */
-async function bindNewPorts(zone: string, remotes: string): Promise<void> {
+/** Binds ports as ovn-controller would. `selectChassis` returns a chassis name, or null to leave a port unchanged. */
+export async function bindPorts(
+  remotes: string,
+  selectChassis: (type: string, isBound: boolean) => string | null,
+): Promise<void> {
   const client = await OvsdbClient.connect({ remotes, schema: sb });
   try {
     const replica = await client.replica({ Chassis: {}, Port_Binding: {} }).synced();
     const hosts = replica.table("Chassis").index(["name"]);
-    const hostsByType = new Map([
-      ["", hosts.get(`${zone}-hv`)],
-      ["chassisredirect", hosts.get(`${zone}-gw1`)],
-    ]);
     await replica.transact((transaction) => {
       for (const { _uuid, type, chassis } of replica.table("Port_Binding")) {
-        const host = hostsByType.get(type);
-        if (host !== undefined && chassis === null)
-          transaction.update("Port_Binding", _uuid, { chassis: host._uuid, up: true });
+        const host = hosts.get(selectChassis(type, chassis !== null) ?? "");
+        if (host !== undefined) transaction.update("Port_Binding", _uuid, { chassis: host._uuid, up: true });
       }
     });
   } finally {
@@ -253,5 +251,8 @@ export async function populateMixedTenants(sandbox: Sandbox, tenants: number): P
     await addSecurityGroups(zone.nb);
   }
   waitForFlows(sandbox);
-  for (const zone of zones) await bindNewPorts(zone.name, zone.sb);
+  for (const { name, sb: remotes } of zones) {
+    const hosts: Record<string, string> = { "": `${name}-hv`, chassisredirect: `${name}-gw1` };
+    await bindPorts(remotes, (type, isBound) => (isBound ? null : (hosts[type] ?? null)));
+  }
 }

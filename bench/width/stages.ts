@@ -14,7 +14,7 @@ import {
   READ_CASE,
   STAGE_SNAPSHOT,
 } from "./cases.ts";
-import { populateMixedTenants } from "./layout.ts";
+import { bindPorts, populateMixedTenants } from "./layout.ts";
 import { writeManifests } from "./manifests.ts";
 import type { Target } from "./target.ts";
 
@@ -216,8 +216,11 @@ const faulty: Stage = {
 const drained: Stage = {
   name: "drained",
   async enter(target) {
-    // Without ovn-controller, the ports do not move, so the command times out after it has written the change.
-    await target.prepare("gateway drain az1-gw1 --yes --force --timeout 10", 4);
+    // Without ovn-controller, the drain would wait for the ports to move, and then roll back.
+    const remotes = target.sandbox.azs.get("az1")?.sb ?? "";
+    await bindPorts(remotes, (type) => (type === "chassisredirect" ? "az1-gw2" : null));
+    await settle(target);
+    await target.prepare("gateway drain az1-gw1 --yes --force --timeout 0");
     await target.prepare("az drain az3 --yes --force --timeout 0");
     await settle(target);
   },
