@@ -249,8 +249,9 @@ const renamed: Stage = {
     await sandbox.run("ovn-ic-sbctl", ["set", "Availability_Zone", "az3", "name=former"]);
   },
   cases: [
-    ...defineVariants("az adopt former az3 --dry-run", REPORTED),
-    defineOperation("adoptZone", '"former", "az3"'),
+    // With schemas before OVN 24.03, the command cannot verify that the former controller has stopped.
+    ...defineVariants("az adopt former az3 --force --dry-run", REPORTED),
+    defineLibraryCall("adoptZone", 'ic.adoptZone(session, "former", "az3", { ...dryRun, force: true })'),
   ],
 };
 
