@@ -64,8 +64,6 @@ export interface CommandContext extends Omit<PrerequisiteContext, "isBulk" | "mo
    * its output, conditions and writes consistent with each other.
    */
   readonly txn: LineTransaction;
-  /** Whether the transaction contains no other command. */
-  readonly isOnlyCommand: boolean;
   readonly symbols: SymbolTable;
   /**
    * The rows of non-root tables that were passed to `destroy`. Later commands do not see these rows. However,

@@ -111,7 +111,6 @@ export class TransactionAttempt {
       recordNames,
       globalTable,
       txn: this.txn,
-      isOnlyCommand: commands.length === 1,
       symbols: this.#symbols,
       destroyed: this.#destroyed,
       print: (text) => {

@@ -48,28 +48,20 @@ test.each([
   },
 );
 
-// Only a command that is alone in its transaction may delete rows that it has not read.
-test.each([
-  { before: [], remaining: "", isOneOperation: true },
-  { before: ["ts-list", "--"], remaining: "late\n", isOneOperation: false },
-])("--all destroy after $before, with a concurrent insert", async ({ before, remaining, isOneOperation }) => {
+test("--all destroy keeps a row that another client inserts after the table was read", async () => {
   const { remote } = await startServer();
-  const count = 300;
-  await nbctlInHost(remote, ...Array.from({ length: count }, (_, n) => ["--", "ts-add", `ts${n}`]).flat());
-  let deletions = 0;
+  await nbctlInHost(remote, ...Array.from({ length: 300 }, (_, n) => ["--", "ts-add", `ts${n}`]).flat());
   const toServer = (text: string) => {
-    deletions += text.match(/"op":"delete"/g)?.length ?? 0;
     if (text.includes('"transact"'))
       execFileSync(findOvnProgram("ovn-ic-nbctl"), [`--db=${remote}`, "ts-add", "late"]);
     return text;
   };
   const filter = await startRewritingProxy({ target: remote, toServer });
   onTestFinished(() => filter.stop());
-  const result = await nbctl(filter.remote, ...before, "--all", "destroy", "Transit_Switch");
+  const result = await nbctl(filter.remote, "--all", "destroy", "Transit_Switch");
   expect(result).toMatchObject({ stderr: "", status: 0 });
-  expect(deletions < count).toBe(isOneOperation);
   const { stdout } = await nbctlInHost(remote, "--bare", "--columns=name", "list", "Transit_Switch");
-  expect(stdout).toBe(remaining);
+  expect(stdout).toBe("late\n");
 });
 
 test("concurrent updates to different keys of a map are all kept", async () => {

@@ -1,7 +1,12 @@
 import type { TableSchema, Uuid } from "ovsdb-client-ts";
 import { isUuid } from "ovsdb-client-ts";
 import type { CommandContext, CommandHandler } from "#commands/ctl/command/index";
-import { findTable, monitorRecords, requireVerifiedRecord } from "#commands/ctl/lookup/index";
+import {
+  findTable,
+  listVisibleRows,
+  monitorRecords,
+  requireVerifiedRecord,
+} from "#commands/ctl/lookup/index";
 import { CommandError } from "#commands/shared/index";
 import { applySetting } from "./set.ts";
 
@@ -64,37 +69,13 @@ export const destroy: CommandHandler = {
     if (records.length === 0 && !all) {
       context.warn("either --all or records argument should be specified", "db_ctl_base");
     }
-    if (all) destroyAllRows(context, table);
+    if (all) for (const row of listVisibleRows(context, table)) destroyRow(context, table, row._uuid);
     for (const record of records) {
       const row = requireVerifiedRecord(context, table, record);
       if (row !== undefined) destroyRow(context, table, row._uuid);
     }
   },
 };
-
-/**
- * The number of rows that are deleted by UUID when one operation deletes the whole table. If the reply to the
- * commit is lost, the client looks up these rows to determine whether the transaction was applied.
- */
-const SAMPLE_ROWS = 100;
-
-/**
- * Destroys all rows of a table. A single operation is much cheaper than one for each row, but it also deletes the
- * rows that other clients insert before the commit. That result is correct only if no other command uses the rows.
- */
-function destroyAllRows(context: CommandContext, table: TableSchema): void {
-  const { txn, isOnlyCommand } = context;
-  const limit = isOnlyCommand && table.isRoot ? SAMPLE_ROWS : Number.POSITIVE_INFINITY;
-  const uuids: Uuid[] = [];
-  for (const { _uuid } of txn.rows(table.name)) {
-    if (uuids.length === limit) {
-      txn.operation({ op: "delete", table: table.name, where: [] });
-      break;
-    }
-    uuids.push(_uuid);
-  }
-  for (const uuid of uuids) destroyRow(context, table, uuid);
-}
 
 /**
  * Destroys a row. If the row already exists in a non-root table, the row is not deleted but is hidden from
