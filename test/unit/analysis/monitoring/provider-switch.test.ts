@@ -180,6 +180,13 @@ test.each<[title: string, port: Port]>([
   expect(follow(startFollower(), { ...BASE, 7: { tenant: 7, ...port } })).toBeGreaterThanOrEqual(ALL_SHARDS);
 });
 
+test("a router that changes its address to a next hop in another shard evaluates that shard too", () => {
+  // Only the router port changes, which the other shard has read through the shared index of the switch.
+  expect(follow(startFollower(), { ...BASE, 6: { tenant: 6, address: NEXT_HOP } })).toBeGreaterThanOrEqual(
+    ALL_SHARDS,
+  );
+});
+
 test("a new router with the address unknown evaluates all shards", () => {
   const port = { tenant: 7, address: UNUSED, isUnknown: true };
   expect(follow(startFollower(), { ...BASE, 7: port })).toBe(ALL_SHARDS);
