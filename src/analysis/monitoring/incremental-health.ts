@@ -28,6 +28,8 @@ const MAX_SEEDS_PER_SHARD = { switches: 4, routers: 16 } as const;
 const MAX_URGENT_SHARDS = 4;
 /** After this time, `evaluate` starts no further shard, so that the caller can publish the results. */
 const MAX_ROUND_MS = 100;
+/** Like `MAX_ROUND_MS`, until the first analysis is complete. Each round merges the results of all shards again. */
+const MAX_STARTING_ROUND_MS = 1000;
 
 /** The pause between two evaluations of a shard, as a multiple of their CPU time. */
 const PAUSE_FACTOR = 2;
@@ -173,7 +175,7 @@ export class IncrementalHealth {
    * Evaluates some of the shards that are due. Call it after any change, and again at `dueAt`. Until the last step, the
    * caller must not change the rows, and must not use any other member.
    *
-   * @param maxDuration postpones the shards whose last evaluation took longer
+   * @param maxDuration postpones the shards whose last evaluation took longer, and limits a starting round
    */
   *evaluate(
     state: DeploymentState,
@@ -194,8 +196,10 @@ export class IncrementalHealth {
     // The oldest result is next in any case, so that a stream of urgent changes does not starve the others.
     const [oldest, ...others] = due.sort((left, right) => left.finishedAt - right.finishedAt || 0);
     others.sort((left, right) => Number(right.isUrgent) - Number(left.isUrgent));
+    const extended = this.#startDeadline === null ? Math.min(MAX_STARTING_ROUND_MS, maxDuration) : 0;
+    const endsAt = now + Math.max(MAX_ROUND_MS, extended);
     for (const [i, unit] of (oldest === undefined ? [] : [oldest, ...others]).entries()) {
-      if (i > 1 && performance.now() - now > MAX_ROUND_MS) break;
+      if (i > 1 && performance.now() > endsAt) break;
       if (unit instanceof Shard) yield* this.#evaluateShard(unit, deployment, inputs, now);
       else yield* unit.evaluate(deployment, inputs, now);
     }

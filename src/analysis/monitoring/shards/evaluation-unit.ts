@@ -1,6 +1,7 @@
 /** Repeats an analysis of some routing domains whenever the rows on which it depends have changed. */
 
 import type { AnyRow, Change } from "ovsdb-client-ts";
+import { memoizeByIdentity } from "#core/model/index";
 import type { Steps } from "#core/util/steps";
 import { keepDownGateways } from "#deployment/gateways/bypassed-gateways";
 import { RowCollector } from "#deployment/scope/row-collector";
@@ -124,7 +125,12 @@ export abstract class EvaluationUnit<Result extends object = object> {
     this.#dependencies = current;
     this.#usedChassis = listUsedChassis(unscoped, rows);
     this.#analysisReads = this.#searchReads;
-    const whole = new DeploymentState(keepDownGateways(unscoped.withOptionalIc()), unscoped.rows);
-    return buildScopedState(whole, seeds, collector, { keepsOrder: false });
+    return buildScopedState(withDownGateways(unscoped), seeds, collector, { keepsOrder: false });
   }
 }
+
+/** Returns the state from which all units select their domains. */
+const withDownGateways = memoizeByIdentity(
+  (unscoped: DeploymentState) =>
+    new DeploymentState(keepDownGateways(unscoped.withOptionalIc()), unscoped.rows),
+);

@@ -158,6 +158,7 @@ export function isValidForMutes({ findings, mutedFindings }: HealthSummary, mute
 
 /** Omits the findings that report the given faults or their effects. A zone whose state they decided becomes unknown. */
 export function omitFaults(health: HealthSummary, ended: readonly FaultId[]): HealthSummary {
+  if (ended.length === 0) return health;
   const hasEnded = ({ faults = [], causedBy = [] }: DoctorFinding) =>
     [...faults, ...causedBy].some((id) => ended.includes(id));
   const reason = "a component has recovered, and the analysis is being repeated";
@@ -184,6 +185,7 @@ export function mergeWithOutdated(
   current: readonly HealthSummary[],
   outdated: readonly HealthSummary[],
 ): HealthSummary {
+  if (outdated.length === 0) return mergeHealth(current);
   const { tenants } = mergeHealth(outdated);
   // The name of a port depends on whether its zone was loaded, so equal names do not identify all duplicates.
   const listed = new Set<string>();

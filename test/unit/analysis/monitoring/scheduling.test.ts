@@ -5,10 +5,12 @@ import { IncrementalHealth } from "#analysis/monitoring/index";
 import { isUnusedHypervisorChange, listUsedChassis } from "#analysis/monitoring/shards/hypervisors";
 import { CONTROLLER_PROBLEM_KEY, CRON_LAST_RUN_KEY } from "#core/schema/keys/index";
 import { runSteps } from "#core/util/steps";
+import { DeploymentState } from "#deployment/state/deployment-state";
 import { buildDeployment } from "#test/harness/analysis/fixture-mutations";
 import { markChangedRows } from "#test/harness/analysis/row-changes";
 import { labelToUuid } from "#test/harness/memory/fixture-database";
 import { addChassis } from "#test/unit/deployment/gateway-mutations";
+import { buildTenantFixture } from "../doctor/tenant-fixture.ts";
 import { Follower, listCodes, TIMEOUT_MS } from "./follower.ts";
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ["performance"] }));
@@ -102,6 +104,27 @@ test("the CPU time omits the checks of all domains and earlier evaluations, and 
   expect(incremental).toMatchObject({ evaluations: 3, currentAt });
   runSteps(incremental.evaluate(deployment, [], 10));
   expect(incremental.evaluations).toBeGreaterThan(3);
+});
+
+test("a round evaluates more shards during the start, unless the caller limits its duration", () => {
+  vi.spyOn(process, "cpuUsage").mockImplementation((previous) => {
+    if (previous === undefined) vi.advanceTimersByTime(150);
+    return { user: 0, system: 0 };
+  });
+  const tenants = new DeploymentState(buildTenantFixture(8).dumps);
+  const countRound = (monitor: IncrementalHealth, maxDuration?: number) => {
+    const before = monitor.evaluations;
+    runSteps(monitor.evaluate(tenants, [], maxDuration));
+    return monitor.evaluations - before;
+  };
+  expect(countRound(new IncrementalHealth(TIMEOUT_MS, 1), 0)).toBe(2);
+
+  // Two shards of tenants, the checks of all domains, and those of the servers.
+  const monitor = new IncrementalHealth(TIMEOUT_MS, 1);
+  expect(countRound(monitor)).toBe(4);
+  const [global = {}] = tenants.rows.zones[0]?.nb.table("NB_Global") ?? [];
+  monitor.markChanged(NB, createUpdate("NB_Global", global, { name: "az1" }));
+  expect(countRound(monitor)).toBe(2);
 });
 
 const [HYPERVISOR = {}] = [...(deployment.rows.zones[0]?.sb.table("Chassis") ?? [])].filter(
