@@ -3,9 +3,11 @@
  * one table of CPU time and peak memory. Exits with status 1 if a subcommand has no row, or if a row fails.
  *
  *     npm run bench -- width [--tenants=N,...] [--only=NAME,...] [--against=CHECKOUT] [--limit=SECONDS] [--keep]
+ *                            [--hub-period=N]
  *
  * `--only` selects subcommands by their first word or as in `az-drain`, the `library`, or stages by their names.
  * `--against` compares with another built checkout. `--limit` is the elapsed time after which a command is stopped.
+ * `--hub-period` puts one tenant in N on the hub.
  * `--keep` leaves each deployment running in the last stage that was needed, and prints its environment.
  */
 import { execFileSync } from "node:child_process";
@@ -31,6 +33,7 @@ const { values } = parseArgs({
     only: { type: "string" },
     against: { type: "string" },
     limit: { type: "string", default: "180" },
+    "hub-period": { type: "string", default: "100" },
     keep: { type: "boolean", default: false },
   },
 });
@@ -103,7 +106,7 @@ async function measureSize(tenants: number): Promise<void> {
   const lastStage = Math.max(...entries.map(({ stage }) => STAGES.indexOf(stage)));
   try {
     for (const stage of STAGES.slice(0, lastStage + 1)) {
-      await stage.enter(own, tenants);
+      await stage.enter(own, { tenants, hubPeriod });
       const current = entries.filter((entry) => entry.stage === stage);
       if (current.some(({ rows }) => rows.some(({ label }) => label.includes(STAGE_SNAPSHOT))))
         await own.prepare(`snapshot save ${STAGE_SNAPSHOT} --overwrite`);
@@ -122,6 +125,7 @@ async function measureSize(tenants: number): Promise<void> {
 }
 
 const sizes = values.tenants.split(",").map((text) => parseCount("--tenants", text, MIN_TENANTS));
+const hubPeriod = parseCount("--hub-period", values["hub-period"], 1);
 const timeoutMs = parseCount("--limit", values.limit, 1) * 1000;
 checkCoverage(STAGES.flatMap(({ cases }) => cases));
 const entries = selectCases(

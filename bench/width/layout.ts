@@ -15,7 +15,18 @@ import { addSecurityGroups } from "../tenants/security-groups.ts";
 export const MIN_TENANTS = 10;
 /** The network of az2/services, which is the only one that tenants learn from the hub. */
 export const SERVICE_PREFIX = "10.99.0.0/24";
+/** `doctor` warns about a filter that has no prefix of a tenant's address family. */
+const UNUSED_IPV6_PREFIX = "fd00:99::/64";
 const PROVIDER_SHARE = 0.6;
+
+const FIRST_HUB_TENANT = 4;
+
+/** The size of the deployment. */
+export interface LayoutSize {
+  readonly tenants: number;
+  /** One tenant in this many is on the hub. */
+  readonly hubPeriod: number;
+}
 
 type NbTransaction = Transaction<typeof nb>;
 
@@ -24,7 +35,7 @@ const formatMac = (...bytes: number[]) =>
 const countProviderTenants = (tenants: number) => Math.floor(tenants * PROVIDER_SHARE);
 
 /** Returns the properties of a tenant. The periods differ, so that the properties occur in many combinations. */
-function describeTraits(tenant: number, tenants: number) {
+function describeTraits(tenant: number, { tenants, hubPeriod }: LayoutSize) {
   const hasProvider = tenant <= countProviderTenants(tenants);
   const typicalVms = tenant % 5 === 0 ? 25 : tenant % 7;
   return {
@@ -35,22 +46,21 @@ function describeTraits(tenant: number, tenants: number) {
     loadBalancers: tenant % 5 === 2 ? 1 + (tenant % 4) : 0,
     hasPolicy: tenant % 6 === 1,
     hasFilter: tenant % 8 === 5,
-    isOnHub: tenant % 10 === 4,
+    isOnHub: tenant >= FIRST_HUB_TENANT && (tenant - FIRST_HUB_TENANT) % hubPeriod === 0,
     hasTwoZones: !hasProvider && tenant % 2 === 1,
   };
 }
 
-/** Returns a tenant's position on the hub, and the first three bytes of the /24 that it advertises there. */
-function describeHubClient(tenant: number) {
-  const index = Math.ceil(tenant / 10);
-  return { index, base: `10.${100 + Math.floor(index / 256)}.${index % 256}` };
+/** Returns the first three bytes of the /24 that a tenant advertises on the hub. */
+function getHubNetwork(tenant: number): string {
+  return `10.${100 + Math.floor(tenant / 256)}.${tenant % 256}`;
 }
 
 /** Returns the routers of the tenants on the hub, as ZONE/ROUTER, with the prefixes that they advertise there. */
-export function listHubClients(tenants: number) {
-  return Array.from({ length: tenants }, (_, i) => i + 1)
-    .filter((tenant) => describeTraits(tenant, tenants).isOnHub)
-    .map((tenant) => ({ router: `az1/vpc-t${tenant}`, prefix: `${describeHubClient(tenant).base}.0/24` }));
+export function listHubClients(size: LayoutSize) {
+  return Array.from({ length: size.tenants }, (_, i) => i + 1)
+    .filter((tenant) => describeTraits(tenant, size).isOnHub)
+    .map((tenant) => ({ router: `az1/vpc-t${tenant}`, prefix: `${getHubNetwork(tenant)}.0/24` }));
 }
 
 /** Returns the only row of a table that has the name. */
@@ -122,8 +132,8 @@ function removeTenant(transaction: NbTransaction, zone: TenantZone, tenant: numb
   transaction.delete("Logical_Switch", getRow(transaction, "Logical_Switch", `net-t${tenant}`)._uuid);
 }
 
-function varyTenant(transaction: NbTransaction, zone: TenantZone, tenant: number, tenants: number): void {
-  const traits = describeTraits(tenant, tenants);
+function varyTenant(transaction: NbTransaction, zone: TenantZone, tenant: number, size: LayoutSize): void {
+  const traits = describeTraits(tenant, size);
   const { n } = zone;
   const layout = describeTenant(tenant, zone);
   const router = getRow(transaction, "Logical_Router", layout.router);
@@ -152,11 +162,14 @@ function varyTenant(transaction: NbTransaction, zone: TenantZone, tenant: number
     insertNetwork(transaction, `net${i + 2}-t${tenant}`, zone, `10.${n}.${i + 1}`),
   );
   if (traits.isOnHub && n === 1) {
-    const { index, base } = describeHubClient(tenant);
-    const filters = { "ic-route-filter-adv": `${base}.0/24`, "ic-route-filter-learn": SERVICE_PREFIX };
+    const base = getHubNetwork(tenant);
+    const filters = {
+      "ic-route-filter-adv": `${base}.0/24,${UNUSED_IPV6_PREFIX}`,
+      "ic-route-filter-learn": `${SERVICE_PREFIX},${UNUSED_IPV6_PREFIX}`,
+    };
     ports.push(
       insertNetwork(transaction, `clients-t${tenant}`, zone, base),
-      insertHubPort(transaction, zone, layout.router, index, filters),
+      insertHubPort(transaction, zone, layout.router, tenant, filters),
     );
   }
   const match = `ip4.dst == 10.${n}.0.0/24 && tcp.dst == 22`;
@@ -175,7 +188,7 @@ function varyTenant(transaction: NbTransaction, zone: TenantZone, tenant: number
       transitPort._uuid,
       "options",
       "ic-route-filter-adv",
-      layout.subnet,
+      `${layout.subnet},fd00:${n}::/64`,
     );
   if (!traits.isDualStack) return;
   const networkPort = getRow(transaction, "Logical_Router_Port", `lrp-${layout.router}-${network.name}`);
@@ -186,7 +199,7 @@ function varyTenant(transaction: NbTransaction, zone: TenantZone, tenant: number
     transaction.update("Logical_Router_Port", _uuid, { networks: [...networks, address] });
 }
 
-async function varyZone(zone: TenantZone, remotes: string, tenants: number): Promise<void> {
+async function varyZone(zone: TenantZone, remotes: string, size: LayoutSize): Promise<void> {
   const client = await OvsdbClient.connect({ remotes, schema: nb });
   try {
     const tables = {
@@ -197,10 +210,9 @@ async function varyZone(zone: TenantZone, remotes: string, tenants: number): Pro
     };
     const replica = await client.replica(tables).synced();
     await replica.transact((transaction) => {
-      for (let tenant = 1; tenant <= tenants; tenant++)
-        if (zone.n === 3 && describeTraits(tenant, tenants).hasTwoZones)
-          removeTenant(transaction, zone, tenant);
-        else varyTenant(transaction, zone, tenant, tenants);
+      for (let tenant = 1; tenant <= size.tenants; tenant++)
+        if (zone.n === 3 && describeTraits(tenant, size).hasTwoZones) removeTenant(transaction, zone, tenant);
+        else varyTenant(transaction, zone, tenant, size);
       if (zone.n === 1) {
         const ports = [insertNetwork(transaction, "net-new", zone, "10.98.0")];
         transaction.insert("Logical_Router", { name: "vpc-new", ports });
@@ -238,16 +250,17 @@ export async function bindPorts(
 }
 
 /** Creates the tenants, the hub, and the unattached router az1/vpc-new. The controllers may still be busy afterwards. */
-export async function populateMixedTenants(sandbox: Sandbox, tenants: number): Promise<void> {
+export async function populateMixedTenants(sandbox: Sandbox, size: LayoutSize): Promise<void> {
   await sandbox.run(
     "ovn-ic-nbctl",
     joinCtlCommands("create Transit_Switch name=hub other_config:subnet=169.254.128.0/20"),
   );
+  const { tenants } = size;
   await createTenants(sandbox, { tenants });
   await connectToProviders(sandbox, countProviderTenants(tenants));
   const zones = [...sandbox.azs.values()];
   for (const [i, zone] of zones.entries()) {
-    await varyZone({ name: zone.name, n: i + 1 }, zone.nb, tenants);
+    await varyZone({ name: zone.name, n: i + 1 }, zone.nb, size);
     await addSecurityGroups(zone.nb);
   }
   waitForFlows(sandbox);

@@ -2,6 +2,7 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Manifest } from "#operations/index";
+import type { LayoutSize } from "./layout.ts";
 import { listHubClients, SERVICE_PREFIX } from "./layout.ts";
 import type { Target } from "./target.ts";
 
@@ -21,8 +22,8 @@ function selectSwitch(all: Manifest, name: string): Manifest {
 }
 
 /** Asserts that each tenant on the hub reaches the services, and does not reach the next tenant. */
-function addHubAssertions(hub: Manifest, tenants: number): Manifest {
-  const clients = listHubClients(tenants);
+function addHubAssertions(hub: Manifest, size: LayoutSize): Manifest {
+  const clients = listHubClients(size);
   const service = { to: "az2/services", to_prefix: SERVICE_PREFIX, protocol: "tcp", port: 443 } as const;
   const assertions = clients.flatMap(({ router: from, prefix }, i) => [
     { from, from_prefix: prefix, ...service, expect: "reachable" } as const,
@@ -42,7 +43,7 @@ function renumber(manifest: Manifest, name: string, subnet: string): Manifest {
  * Writes the export as all.yaml and all.json, one manifest for each switch to tenants/, and renumber-ts-t1.json and
  * renumber-hub.json.
  */
-export async function writeManifests(target: Target, tenants: number): Promise<void> {
+export async function writeManifests(target: Target, size: LayoutSize): Promise<void> {
   const write = (name: string, text: string) => writeFileSync(join(target.sandbox.dir, name), text);
   write("all.yaml", await target.prepare("export"));
   const text = await target.prepare("export --json");
@@ -51,7 +52,7 @@ export async function writeManifests(target: Target, tenants: number): Promise<v
   mkdirSync(join(target.sandbox.dir, "tenants"));
   for (const name of Object.keys(all.transit_switches ?? {})) {
     const manifest =
-      name === "hub" ? addHubAssertions(selectSwitch(all, name), tenants) : selectSwitch(all, name);
+      name === "hub" ? addHubAssertions(selectSwitch(all, name), size) : selectSwitch(all, name);
     write(`tenants/${name}.json`, JSON.stringify(manifest));
     if (name === "hub" || name === "ts-t1")
       write(`renumber-${name}.json`, JSON.stringify(renumber(manifest, name, "100.64.0.0/20")));

@@ -14,6 +14,7 @@ import {
   READ_CASE,
   STAGE_SNAPSHOT,
 } from "./cases.ts";
+import type { LayoutSize } from "./layout.ts";
 import { bindPorts, populateMixedTenants } from "./layout.ts";
 import { writeManifests } from "./manifests.ts";
 import type { Target } from "./target.ts";
@@ -24,7 +25,7 @@ const REPORTED = 2;
 /** A state of the deployment. Each stage starts from the previous one. */
 export interface Stage {
   readonly name: string;
-  enter(target: Target, tenants: number): Promise<void>;
+  enter(target: Target, size: LayoutSize): Promise<void>;
   readonly cases: readonly Case[];
 }
 
@@ -56,11 +57,11 @@ const MUTE = "doctor mute IC0412";
 
 const healthy: Stage = {
   name: "healthy",
-  async enter(target, tenants) {
-    await populateMixedTenants(target.sandbox, tenants);
+  async enter(target, size) {
+    await populateMixedTenants(target.sandbox, size);
     await target.prepare("ipam next ts-t2 --owner spare");
     await settle(target);
-    await writeManifests(target, tenants);
+    await writeManifests(target, size);
     await target.prepare("snapshot save healthy.snap");
     const schema = findInstallation().schemas.get("ovn-ic-sb.ovsschema") ?? "";
     copyFileSync(schema, join(target.sandbox.dir, "stock.ovsschema"));
@@ -183,7 +184,7 @@ const managed: Stage = {
 const faulty: Stage = {
   name: "faulty",
   /** Gives a tenth of the tenants a disabled port, and another tenth a filter that their manifests do not list. */
-  async enter(target, tenants) {
+  async enter(target, { tenants }) {
     const getPort = (tenant: number) => describeTenant(tenant, { name: "az2", n: 2 }).routerPort;
     const faults = Array.from({ length: Math.floor(tenants / 10) }, (_, i) => [
       `set Logical_Router_Port ${getPort(i * 10 + 2)} enabled=false`,
