@@ -29,6 +29,7 @@ import { omitObservedFaults } from "../trace/index.ts";
 import { restrictBackendLosses } from "./backends.ts";
 import type { DomainState } from "./ends/domains.ts";
 import { selectChangedLocalPairs } from "./local-pairs.ts";
+import { selectComparedDomains } from "./losses/compared-domains.ts";
 import type { ComparedStates } from "./losses/compared-states.ts";
 import { withMemoizationInBoth } from "./losses/compared-states.ts";
 import { LossGrader } from "./losses/grader.ts";
@@ -128,7 +129,7 @@ export function* compareReachabilityInSteps(
 ): Steps<ReachabilityChange[]> {
   const prepare = (state: DeploymentState) => omitObservedFaults(omitIgnoredOptions(state.withOptionalIc()));
   const states = [prepare(omitRowsOfPeers(before, after)), prepare(after)] as const;
-  return listChanges(states, yield* probePairs(states));
+  return listChanges(states, yield* probePairs(states, yield* selectComparedDomains(states)));
 }
 
 /**

@@ -1,7 +1,7 @@
 /** Tests that a comparison traces only the changed routing domains, and has the result of a complete one. */
 import { expect, test } from "vitest";
 import { groupDomains } from "#analysis/reachability/ends/domains";
-import { compareReachability, selectChangedDomains } from "#analysis/reachability/index";
+import { analyzeReachability, compareReachability, selectChangedDomains } from "#analysis/reachability/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { countCalls } from "#test/harness/analysis/call-counts";
 import type { DeploymentFixture, Row } from "#test/harness/analysis/deployment-fixture";
@@ -205,6 +205,17 @@ async function countCallsOf(name: string, work: () => unknown): Promise<number> 
   const calls = [...(await countCalls(work))].filter(([key]) => key.endsWith(` ${name}`));
   return calls.reduce((sum, [, count]) => sum + count, 0);
 }
+
+test("the comparison of an analyzed state traces as many packets for 8 tenants as for 4", async () => {
+  const countTraces = (count: number) => {
+    const states = [buildState([], count), buildState([["a policy", 2]], count)] as const;
+    analyzeReachability(states[1]);
+    return countCallsOf("runPathProbe", () => compareReachability(...states));
+  };
+  const few = await countTraces(4);
+  expect(few).toBeGreaterThan(0);
+  expect(await countTraces(8)).toBe(few);
+});
 
 test.each<[ChangeName, number]>([
   ["an owner", 0],
