@@ -376,11 +376,9 @@ function formatRecord({ view }: FaultZone, { table, uuid, name }: RowRef): strin
 /** Returns the name of a router or switch if it is unambiguous, otherwise its UUID. */
 export function uniqueNameOrUuid(
   { _uuid: uuid, name }: { readonly _uuid: string; readonly name: string },
-  all: Iterable<{ readonly name: string }>,
+  table: { index(column: "name"): { find(name: string): readonly unknown[] } },
 ): string {
-  let matches = 0;
-  for (const candidate of all) if (candidate.name === name) matches++;
-  return matches === 1 && isPlainName(name) ? name : uuid;
+  return table.index("name").find(name).length === 1 && isPlainName(name) ? name : uuid;
 }
 
 /**

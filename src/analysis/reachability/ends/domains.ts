@@ -112,7 +112,7 @@ function identifyRouter(
   const isKept = deployments.every(
     ({ loadedZones }) => loadedZones.get(zone)?.view.nb.Logical_Router.get(router._uuid) !== undefined,
   );
-  const record = uniqueNameOrUuid(router, view.nb.Logical_Router.index("name").find(router.name));
+  const record = uniqueNameOrUuid(router, view.nb.Logical_Router);
   return { zone, view, router, record, key: isKept ? router._uuid : record };
 }
 

@@ -94,8 +94,8 @@ function resolvePort(deployment: DeploymentState, transitSwitch: string, name: s
   const view = deployment.loadedZones.get(zone.name)?.view;
   const port = router && routerPort && { binding, transitSwitch, router, routerPort };
   const local = view && port && { view, port };
-  const namesakes = view?.nb.Logical_Router.index("name").find(router?.name) ?? [];
-  const label = router ? `${zone.name}/${uniqueNameOrUuid(router, namesakes)}` : zone.name;
+  const label =
+    view && router ? `${zone.name}/${uniqueNameOrUuid(router, view.nb.Logical_Router)}` : zone.name;
   const findPeerTag = () => findTagTenants(deployment, transitSwitch)?.ports.get(name)?.tag;
   const tag = (local ? ROUTE_TAG_OPTION.get(routerPort) : findPeerTag()) || undefined;
   const id = { kind: "router", zone: zone.name, uuid, label } as const;

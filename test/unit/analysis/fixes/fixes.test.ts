@@ -220,7 +220,10 @@ test.each([
   ["-lr1", "UUID"],
   ["abcdef01-0000-4000-8000-000000000000", "UUID"],
 ])("a row with the unique name %s is referred to as %s", (name, record) => {
-  expect(uniqueNameOrUuid({ _uuid: "UUID", name }, [{ name }, { name: "a" }, { name: "b" }])).toBe(record);
+  const { zone } = loadAz1((fixture) =>
+    fixture.set("az1.nb", "Logical_Router", "lr1", { _uuid: "lr1", name }),
+  );
+  expect(uniqueNameOrUuid({ _uuid: "UUID", name }, zone.view.nb.Logical_Router)).toBe(record);
 });
 
 test("a static route is removed only if exactly one router has it", () => {
