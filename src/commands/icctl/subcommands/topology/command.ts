@@ -12,6 +12,7 @@ import { zoneOption } from "#commands/shared/names";
 import { EXIT_STATUS, print, printJson, runSubcommand } from "#commands/shared/output";
 import { requireKnownNames } from "#core/util/known-names";
 import { addOwners } from "#operations/inventory/topology-owners";
+import { buildRenderGraph } from "./graph.ts";
 
 const FORMATS = ["tree", "dot", "mermaid", "svg", "html"] as const;
 type Format = (typeof FORMATS)[number] | "json";
@@ -57,7 +58,7 @@ const PRINTERS: Readonly<Record<Format, (topology: Topology, options: TopologyOp
     },
     dot: async (all) => print((await import("./dot.ts")).renderDot(all)),
     mermaid: async (all) => print((await import("./mermaid.ts")).renderMermaid(all)),
-    svg: async (all) => print(await (await import("./svg.ts")).renderSvg(all)),
+    svg: async (all) => print(await (await import("./svg.ts")).renderSvg(buildRenderGraph(all))),
     json: async (all) => printJson("topology", all),
     html: async (all) => print(await (await import("#commands/icctl/format/topology-html")).renderHtml(all)),
   };

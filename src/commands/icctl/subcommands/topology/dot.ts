@@ -16,7 +16,11 @@ const GRAPH_STYLE = `\
 const TRANSIT_NODE_STYLE =
   'shape=box, style="rounded,filled", fontcolor="white", height=0.4, margin="0.22,0.05"';
 
-export function formatDot({ zones, transits, edges }: RenderGraph): string {
+/** @param placement statements that precede the nodes and edges, such as the nodes' positions */
+export function formatDot(
+  { zones, transits, edges }: RenderGraph,
+  placement: readonly string[] = [],
+): string {
   const ports = new Map<string, string[]>();
   for (const [i, { from, lines }] of edges.entries()) {
     const text = lines.map((line) => `${escapeLabel(line)}<BR ALIGN="LEFT"/>`).join("");
@@ -24,6 +28,7 @@ export function formatDot({ zones, transits, edges }: RenderGraph): string {
     getOrCreate(ports, from, () => []).push(formatLabelRow(text, letters, `PORT="p${i}"`));
   }
   const lines = [
+    ...placement,
     ...zones.flatMap((zone) =>
       zone.routers.length === 0
         ? [formatNode(zone.id, formatLabelTable([formatHeaderRow(zone.label)]))]
