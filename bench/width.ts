@@ -32,7 +32,7 @@ const { values } = parseArgs({
     tenants: { type: "string", default: "100,1000" },
     only: { type: "string" },
     against: { type: "string" },
-    limit: { type: "string", default: "180" },
+    limit: { type: "string", default: "600" },
     "hub-period": { type: "string", default: "100" },
     keep: { type: "boolean", default: false },
   },
