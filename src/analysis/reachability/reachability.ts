@@ -113,6 +113,7 @@ export function buildPathGroup(
  * Lists the paths whose traffic differs between two states of a deployment. Both states are evaluated with the same
  * packets, so a loss is found even if it affects only a part of a network, or one protocol. Each loss has a
  * `grade`. A zone that is a peer in `after` is compared as a peer. The gateways' records of their tunnels are ignored.
+ * A routing domain whose rows are known to be equal is not evaluated, so its unknown paths are not listed.
  *
  * @example
  * const lost = compareReachability(yesterday, today).filter(({ effect }) => effect === "lost");
@@ -129,7 +130,7 @@ export function* compareReachabilityInSteps(
 ): Steps<ReachabilityChange[]> {
   const prepare = (state: DeploymentState) => omitObservedFaults(omitIgnoredOptions(state.withOptionalIc()));
   const states = [prepare(omitRowsOfPeers(before, after)), prepare(after)] as const;
-  return listChanges(states, yield* probePairs(states, yield* selectComparedDomains(states)));
+  return listChanges(states, yield* probePairs(states, selectComparedDomains(states)));
 }
 
 /**

@@ -1,5 +1,6 @@
 import type { Uuid } from "ovsdb-client-ts";
 import { hasGatewayChassis, isReservationKey } from "#core/model/index";
+import { isOwnershipKey } from "#core/model/tables/ownership-keys";
 import { listStoredAssertions } from "#core/model/transit/assertions";
 import { isSharedTransit } from "#core/model/transit/shared-transits";
 import type { TransitSwitch } from "#core/schema/ic-nb";
@@ -18,7 +19,7 @@ import { listGroupPriorities, listLivePorts, listPriorities } from "./existing-p
 import { listExportedDomains } from "./exported-tenants.ts";
 import type { AttachmentManifest, ChassisPriorities, Manifest, ZoneManifest } from "./manifest.ts";
 import { MAP_COLUMNS } from "./manifest.ts";
-import { getUndrainedOptions, isOwnershipKey } from "./ownership.ts";
+import { getUndrainedOptions } from "./ownership.ts";
 import { chooseManifestName, listSharedSwitches, selectTenantRows } from "./tenant-rows.ts";
 
 /** Selects the rows to export. */

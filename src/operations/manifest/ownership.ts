@@ -22,8 +22,6 @@ import { ManifestError } from "./location.ts";
 import type { KeyValue, KeyValues } from "./manifest.ts";
 import { DEFAULT_MANIFEST_NAME } from "./manifest.ts";
 
-export { isOwnershipKey };
-
 /** A transaction without table types, so that the same code can edit several tables. */
 export type AnyTransaction = Transaction<OvsSchema>;
 

@@ -13,6 +13,7 @@ import { createRepeatedErrorFilter } from "#commands/shared/format/repeated-erro
 import { shortenList } from "#commands/shared/format/shorten";
 import { formatCommandHint, formatHintLines, toProblemJson } from "#commands/shared/hints";
 import { SCHEMAS } from "#core/model/index";
+import { isOwnershipKey } from "#core/model/tables/ownership-keys";
 import type { RowDescription } from "#core/sync/plan/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { putDistinctFirst } from "#core/util/group-by";
@@ -21,7 +22,7 @@ import type { Problem } from "#core/util/problem";
 import { suggestCommand } from "#core/util/suggested-commands";
 import { summarizeNames } from "#core/util/summarize-names";
 import type { Drift } from "#operations/manifest/drift";
-import { isOwnershipKey, namesCreatorKey } from "#operations/manifest/ownership";
+import { namesCreatorKey } from "#operations/manifest/ownership";
 import type { ChangeResult, EditPlan, EditStep, Verification } from "#operations/pipeline/index";
 import { redactRow } from "#operations/pipeline/index";
 import { addHintTarget } from "../databases/ctl-target.ts";

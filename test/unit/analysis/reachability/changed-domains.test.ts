@@ -141,7 +141,14 @@ function expectCompleteResult([earlier, wasRead]: Side, [later, isRead]: Side): 
   const compare = (mark: string) =>
     compareReachability(buildState(earlier, TENANTS, wasRead), buildState(later, TENANTS, isRead, mark));
   const complete = compare("other");
-  expect(compare(""), JSON.stringify([earlier, wasRead, later, isRead])).toEqual(complete);
+  const restricted = compare("");
+  const context = JSON.stringify([earlier, wasRead, later, isRead]);
+  // Only the complete comparison lists the paths of an unchanged domain that are unknown in both states.
+  const omitUnknown = (changes: typeof complete) =>
+    wasRead === "unread" || isRead === "unread"
+      ? changes
+      : changes.filter(({ effect, before, after }) => effect !== "unknown" || before !== after);
+  expect(omitUnknown(restricted), context).toEqual(omitUnknown(complete));
   return complete.length;
 }
 
@@ -181,8 +188,16 @@ test("the comparison is complete after random changes, with unread zones and wit
 test.each<[string, Side]>([
   ["a policy", [[["a policy that cannot be evaluated", 2]]]],
   ["a stopped ovn-northd", [[["a stopped ovn-northd", 2]]]],
-])("the paths that %s makes unknown are reported in equal states", (_, side) => {
-  expect(expectCompleteResult(side, side)).toBeGreaterThan(0);
+])("the paths that %s makes unknown are reported only if their domain has changed", (_, [steps]) => {
+  const compare = (later: readonly Step[]) => compareReachability(buildState(steps), buildState(later));
+  expect(compare(steps)).toEqual([]);
+  expect(compare([...steps, ["an address set", 2]])).toContainEqual(
+    expect.objectContaining({ effect: "unknown" }),
+  );
+});
+
+test("the paths of a zone that was read in neither state are unknown", () => {
+  expect(expectCompleteResult([[], "unread"], [[], "unread"])).toBeGreaterThan(0);
 });
 
 test.each<[ChangeName, string[]]>([
