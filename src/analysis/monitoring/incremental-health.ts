@@ -2,11 +2,11 @@
 
 import { isDeepStrictEqual } from "node:util";
 import type { Change } from "ovsdb-client-ts";
-import { CONTROLLER_PROBLEM_KEY, CRON_LAST_RUN_KEY } from "#core/schema/keys/index";
 import type { Steps } from "#core/util/steps";
 import { exceedsSharedLimit } from "#deployment/scope/select-domains";
 import type { DatabaseId } from "#deployment/state/database-id";
 import type { DeploymentState } from "#deployment/state/deployment-state";
+import { isLivenessKey, SEQUENCE_COLUMNS } from "#deployment/state/liveness-columns";
 import type { Mute } from "../doctor/index.ts";
 import { applyTunnelMutes, DOCTOR_CHECKS, omitExpiredMutes } from "../doctor/index.ts";
 import { LossHealth } from "./losses/loss-health.ts";
@@ -40,11 +40,6 @@ const PAUSE_FACTOR = 2;
 const COUNTING_PAUSE_FACTORS = { likelyChanged: 20, otherwise: 200 } as const;
 
 const COUNTING_CHECKS = DOCTOR_CHECKS.filter(({ needsAllDomains }) => needsAllDomains === true);
-
-/** Only the liveness analysis evaluates these columns. */
-const SEQUENCE_COLUMNS = new Set(["nb_ic_cfg", "sb_ic_cfg"]);
-/** Only the liveness analysis evaluates these keys of `NB_Global.external_ids`. */
-const LIVENESS_KEYS = new Set([CRON_LAST_RUN_KEY.name, CONTROLLER_PROBLEM_KEY.name]);
 
 /**
  * Divides a deployment into shards, and decides which of them to evaluate next. It has no connections and no timers.
@@ -380,10 +375,11 @@ function countSeeds({ switches, routers }: DomainSeeds): number {
  * shard, but the liveness that results from it is already a shared input.
  */
 function isLivenessChange({ table, old, new: row, changed }: Change): boolean {
-  // Neutron records the time of each liveness check of its agents.
-  const isLivenessKey = (key: string) => key.startsWith("neutron:") || LIVENESS_KEYS.has(key);
   const listOtherIds = (ids: unknown) =>
-    JSON.stringify(ids instanceof Map && [...ids].filter(([key]) => !isLivenessKey(String(key))).sort());
+    JSON.stringify(
+      ids instanceof Map &&
+        [...ids].filter(([key]) => !isLivenessKey(table, "external_ids", String(key))).sort(),
+    );
   return [...changed].every((column) =>
     table === "NB_Global" && column === "external_ids"
       ? listOtherIds(old?.[column]) === listOtherIds(row?.[column])

@@ -49,6 +49,7 @@ export { compareReachability, compareReachabilityInSteps } from "./reachability.
 // The effects of a planned change or of a failover.
 
 export { selectChangedDomains } from "./changed-domains.ts";
+export { listChangedColumns } from "./changed-rows.ts";
 export type { FailoverLoss, PortFailover } from "./failover.ts";
 export { findFailoverLosses } from "./failover.ts";
 export type { DomainFilter } from "./probed-paths.ts";

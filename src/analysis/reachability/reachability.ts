@@ -27,9 +27,9 @@ import type { PathCause, PathGroup, PathVerdict, Reachability, ReachabilityChang
 import { EFFECTS_BY_SEVERITY, getCauseKey, PATH_VERDICTS } from "../paths/paths.ts";
 import { omitObservedFaults } from "../trace/index.ts";
 import { restrictBackendLosses } from "./backends.ts";
+import { selectComparedDomains } from "./compared-domains.ts";
 import type { DomainState } from "./ends/domains.ts";
 import { selectChangedLocalPairs } from "./local-pairs.ts";
-import { selectComparedDomains } from "./losses/compared-domains.ts";
 import type { ComparedStates } from "./losses/compared-states.ts";
 import { withMemoizationInBoth } from "./losses/compared-states.ts";
 import { LossGrader } from "./losses/grader.ts";

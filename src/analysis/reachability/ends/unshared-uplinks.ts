@@ -22,8 +22,8 @@ import type { LogicalRouterPort, LogicalRouterStaticRoute, LogicalSwitch } from 
 import { getOrCreate } from "#core/util/maps";
 import type { ZoneRouter } from "#deployment/domains/domain-rows";
 import { getDomainRows } from "#deployment/domains/domain-rows";
-import { createAdvertisingTest } from "../probes/configured-routes.ts";
 import type { DomainState } from "./domains.ts";
+import { createAdvertisingTest } from "./intended-ports.ts";
 import type { NetworkState, PathEnd } from "./networks.ts";
 
 /** Checks whether an end is a provider network without VMs, to which no other router is meant to route in any state. */

@@ -3,29 +3,26 @@
  * decide this: it can end at a fault, and it follows an address that other networks can have too.
  */
 
-import { findFormerSwitch, isDisconnectedGatewayPort } from "#analysis/fixes/former-switches";
 import { findIntendedPort } from "#analysis/routing/edge-networks";
 import {
-  getPortAggregates,
   listDynamicRoutes,
   listOwnStaticRoutes,
   listRouterPorts,
   memoizeByIdentity,
 } from "#core/model/index";
 import { hasReroutePolicy } from "#core/model/routing/next-hops";
-import { findTransitSwitchOfRouterPort } from "#core/model/transit/transit-ports";
 import type { Address, Prefix } from "#core/net/prefix";
-import { formatAddress, parseRoutePrefix, prefixContains, prefixesOverlap } from "#core/net/prefix";
+import { formatAddress, parseRoutePrefix, prefixContains } from "#core/net/prefix";
 import { ROUTE_TAG_OPTION } from "#core/schema/keys/index";
-import type { LogicalRouterPort } from "#core/schema/nb";
 import { checkTag, DISCARD_WARNINGS, passesPrefixRules } from "#core/sync/reconcilers/index";
 import { groupByKeys } from "#core/util/group-by";
 import { getOrCreate } from "#core/util/maps";
 import type { ZoneRouter } from "#deployment/domains/domain-rows";
 import type { RoutingDomain } from "#deployment/domains/routing-domains";
 import { findLocalPart, listTransits } from "#deployment/domains/tenant-transits";
-import { omitIgnoredOptions } from "#deployment/state/ignored-options";
 import type { DomainState } from "../ends/domains.ts";
+import type { IntendedPort } from "../ends/intended-ports.ts";
+import { listIntendedPorts, listOwnPrefixes } from "../ends/intended-ports.ts";
 import type { LocatedNetwork } from "../ends/networks.ts";
 
 /**
@@ -33,12 +30,6 @@ import type { LocatedNetwork } from "../ends/networks.ts";
  * routers that are not known.
  */
 type Part = RoutingDomain | null;
-
-/** A router port that is on a transit switch, or that a fault has disconnected from it. */
-interface IntendedPort extends Omit<ZoneRouter, "zone"> {
-  readonly routerPort: LogicalRouterPort;
-  readonly transit: string;
-}
 
 interface IntendedAttachment extends IntendedPort {
   readonly part: Part;
@@ -72,15 +63,6 @@ export function mayRouteTo(source: LocatedNetwork, target: LocatedNetwork, addre
   return false;
 }
 
-/** Returns a test for whether the filters let a port advertise a route that overlaps a prefix, even if a fault withholds it. */
-export function createAdvertisingTest(domain: DomainState): (target: Prefix) => boolean {
-  const offers = [...domain.routers, ...domain.lostAttachments]
-    .flatMap((owner) => listIntendedPorts(domain, owner))
-    .flatMap((port) => listOwnPrefixes(port).map((prefix) => ({ view: port.view, port, prefix })));
-  return (target) =>
-    offers.some((offer) => prefixesOverlap(offer.prefix, target) && passesPrefixRules("adv", offer));
-}
-
 /** Lists the parts to which a port may send a packet. null stands for a zone that was not read. */
 function listNextParts(domain: DomainState, port: IntendedAttachment, address: Address): Part[] {
   const neighbors = indexAttachments(domain).byTransit.get(port.transit) ?? [];
@@ -109,17 +91,6 @@ const indexAttachments = memoizeByIdentity((domain: DomainState) => {
   return { byPart, byTransit: groupByKeys(all, ({ transit }) => [transit]), isOpaque };
 });
 
-function listIntendedPorts(domain: DomainState, owner: ZoneRouter): IntendedPort[] {
-  const { view } = omitIgnoredOptions(domain.deployment).loadedZones.get(owner.zone) ?? owner;
-  const router = view.nb.Logical_Router.get(owner.router._uuid) ?? owner.router;
-  return listRouterPorts(view, router).flatMap((routerPort) => {
-    const transit =
-      findTransitSwitchOfRouterPort(view, routerPort) ??
-      (isDisconnectedGatewayPort(view, routerPort) ? findFormerSwitch(view, routerPort) : undefined);
-    return transit === undefined ? [] : { view, router, routerPort, transit };
-  });
-}
-
 /**
  * Checks whether a router may send packets for an address through a port without using a learned route.
  *
@@ -139,17 +110,6 @@ function hasOwnRoute({ view, router, routerPort }: IntendedAttachment, address: 
     );
   });
 }
-
-/** Lists the prefixes that a port could advertise. Routes that were learned from other zones are never advertised. */
-const listOwnPrefixes = memoizeByIdentity((port: IntendedPort): Prefix[] => {
-  const { view, router } = port;
-  const routes = [...listOwnStaticRoutes(view, router), ...listDynamicRoutes(view, router)];
-  return [
-    ...listRouterPorts(view, router).flatMap(({ networks }) => networks),
-    ...routes.map(({ ip_prefix }) => ip_prefix),
-    ...getPortAggregates(port).aggregates.map(({ text }) => text),
-  ].flatMap((text) => parseRoutePrefix(text) ?? []);
-});
 
 function mayLearn(learner: IntendedAttachment, advertiser: IntendedAttachment, prefix: Prefix): boolean {
   return (

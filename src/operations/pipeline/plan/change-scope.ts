@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from "node:util";
 import type { AnyRow, Change } from "ovsdb-client-ts";
 import { countUsedKeys, getMaxDatapathKeys } from "#analysis/doctor/facts/keys/tunnel-keys";
 import { findInconsistentZones } from "#analysis/doctor/index";
-import { listChangedColumns } from "#analysis/reachability/changed-rows";
+import { listChangedColumns } from "#analysis/reachability/index";
 import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import { listStoredAssertions } from "#core/model/transit/assertions";
 import { getDatapathKeyUsage } from "#core/sync/plan/index";

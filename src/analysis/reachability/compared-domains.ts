@@ -5,9 +5,9 @@ import { listFailedComponents } from "#deployment/liveness/zone-components";
 import { exceedsSharedLimit } from "#deployment/scope/select-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { listUnavailableDatabases } from "#deployment/state/deployment-state";
-import { selectChangedDomains } from "../changed-domains.ts";
-import type { DomainState } from "../ends/domains.ts";
-import type { ComparedStates } from "./compared-states.ts";
+import { selectChangedDomains } from "./changed-domains.ts";
+import type { DomainState } from "./ends/domains.ts";
+import type { ComparedStates } from "./losses/compared-states.ts";
 
 /**
  * Returns a filter for the groups of domains that can have changed. The paths of the others are the same, even if they
