@@ -36,11 +36,20 @@ const RENAME_SWITCH: DatabaseEdit<"icNb"> = {
       txn.update("Transit_Switch", _uuid, { name: "ts3" });
   },
 };
+const DELETE_SWITCH: DatabaseEdit<"icNb"> = {
+  database: "icNb",
+  zone: null,
+  fill: (txn) => {
+    for (const { _uuid } of [...txn.find("Transit_Switch", "name", "ts2")])
+      txn.delete("Transit_Switch", _uuid);
+  },
+};
 
 test.each<[string, ChangeRequest, string[] | null]>([
   ["no edit", { edits: [] }, null],
   ["an edit of a transit port", { edits: [PORT_EDIT] }, ["ts1"]],
   ["a new transit switch", { edits: [ADD_SWITCH] }, ["ts3"]],
+  ["a deleted transit switch", { edits: [DELETE_SWITCH] }, ["ts2"]],
   ["an adoption", { edits: [ADOPT_SWITCHES] }, []],
   ["an adoption and an edit of a transit port", { edits: [ADOPT_SWITCHES, PORT_EDIT] }, ["ts1"]],
   ["a renamed transit switch", { edits: [RENAME_SWITCH] }, ["ts2", "ts3"]],

@@ -1,5 +1,6 @@
 /** Tests that a comparison traces only the changed routing domains, and has the result of a complete one. */
 import { expect, test } from "vitest";
+import { selectComparedDomains } from "#analysis/reachability/compared-domains";
 import { groupDomains } from "#analysis/reachability/ends/domains";
 import { analyzeReachability, compareReachability, selectChangedDomains } from "#analysis/reachability/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
@@ -161,6 +162,53 @@ test.each(NAMES)("the comparison is complete if the states differ in %s", (name)
 
 test("the comparison is complete if a tenant was deleted", () => {
   expect(expectCompleteResult([[["a new tenant", 2]]], [[]])).toBeGreaterThan(0);
+});
+
+type Edit = (fixture: DeploymentFixture) => unknown;
+
+/** Builds two states. `prepare` edits both, and `change` only the later one. */
+function buildStates(prepare: Edit, change: Edit) {
+  const [before, after] = [buildFixture(TENANTS), buildFixture(TENANTS)];
+  for (const fixture of [before, after]) prepare(fixture);
+  change(after);
+  return [new DeploymentState(before.dumps), new DeploymentState(after.dumps)] as const;
+}
+
+test("a switch that gets an existing load balancer without backends loses traffic", () => {
+  const states = buildStates(
+    (fixture) => fixture.add("az1.nb", "Load_Balancer", { name: "lb", vips: { "10.0.2.9": "" } }),
+    (fixture) => fixture.set("az1.nb", "Logical_Switch", `${getRouter(2)}-net`, { load_balancer: ["lb"] }),
+  );
+  expect(compareReachability(...states)).toContainEqual(
+    expect.objectContaining({ effect: "lost", after: "partly-broken" }),
+  );
+});
+
+test("the failover of one tenant's port makes the paths of another tenant on its gateway unknown", () => {
+  const { port, redirect } = getTenantNames(2, 1);
+  const standby = { name: "standby", chassis_name: "gw3", priority: 0 };
+  const states = buildStates(
+    (fixture) => {
+      addChassis("gw3", "registered")(fixture);
+      fixture.append("az1.nb", ["Logical_Router_Port", port, "gateway_chassis"], "Gateway_Chassis", standby);
+    },
+    (fixture) => fixture.set("az1.sb", "Port_Binding", redirect, { chassis: "gw3" }),
+  );
+  expect(
+    compareReachability(...states).filter(({ sources }) => sources[0]?.router === getRouter(3)),
+  ).toMatchObject([{ effect: "unknown", before: "reachable", after: "unknown" }]);
+});
+
+test.each([
+  [TENANTS + 1, 1],
+  [TENANTS, TENANTS + 1],
+])("with a route limit of %i, a fifth tenant selects %i domains", (limit, expected) => {
+  const options = { "ic-route-learn": "true", "ic-max-routes": String(limit) };
+  const states = buildStates(
+    (fixture) => fixture.set("az1.nb", "NB_Global", "az1", { options }),
+    (fixture) => CHANGES["a new tenant"](fixture, 2),
+  );
+  expect(groupDomains(states).filter(selectComparedDomains(states))).toHaveLength(expected);
 });
 
 test("the reference for these tests selects all domains", () => {

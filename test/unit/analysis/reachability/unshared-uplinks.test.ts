@@ -74,6 +74,51 @@ test.each<[string, (layout: Layout) => unknown, string]>([
   expect(listVerdicts(layout)).toEqual([verdict]);
 });
 
+test("a static route through a port that has lost its transit switch has a broken path", () => {
+  const layout = createLayout().route("az1/lr1", "0.0.0.0/0", VIA_AZ2);
+  layout.fixture
+    .drop("az1.nb", "Logical_Switch_Port", "ts1-az1")
+    .set("az1.nb", "Logical_Switch", "ts1", { ports: ["ts1-az2"] });
+  expect(listVerdicts(layout)).toEqual(["broken"]);
+});
+
+test("a provider network on a transit router has a path without any route", () => {
+  const layout = new Layout();
+  const { fixture } = layout;
+  const options = { "interconn-tr": "tr1" };
+  const networks = ["10.0.9.1/24", "203.0.113.2/24"];
+  const ports = networks.map((network, i) => ({
+    name: `trp${i + 1}`,
+    mac: `0a:00:00:00:0b:0${i}`,
+    networks: [network],
+    options,
+  }));
+  fixture.add("ic.nb", "Transit_Router", { name: "tr1" });
+  for (const n of [1, 2] as const) {
+    const link = { type: "router", addresses: ["router"], options: { "router-port": `trp${n}` } };
+    layout.port(`az${n}/net`, { name: "net-tr1", ...link });
+    fixture
+      .add(`az${n}.nb`, "Logical_Router_Port", ...ports)
+      .add(`az${n}.nb`, "Logical_Router", { name: "tr1", ports: ["trp1", "trp2"], options })
+      .add("ic.sb", "Port_Binding", {
+        logical_port: `trp${n}`,
+        availability_zone: `az${n}`,
+        type: "transit-router-port",
+        tunnel_key: 3 + n,
+      });
+    for (const i of [1, 2])
+      fixture.add(`az${n}.sb`, "Port_Binding", {
+        logical_port: `trp${i}`,
+        datapath: `ls${n}`,
+        tunnel_key: 3 + i,
+        chassis: `gw${i}`,
+      });
+  }
+  layout.port("az2/net", { name: "physical", type: "localnet", addresses: ["unknown"] });
+  // The gateways have no flows for tr1, because neither network has a VM.
+  expect(listVerdicts(layout)).toEqual(["unknown"]);
+});
+
 test("a discard route does not lead to a provider network", () => {
   expect(listVerdicts(createLayout().route("az1/lr1", "0.0.0.0/0", "discard"))).toEqual([]);
 });

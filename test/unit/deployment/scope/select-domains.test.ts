@@ -68,3 +68,21 @@ test("a domain cannot be selected while the routes of all domains exceed a zone'
   expect(select(1)).not.toThrow();
   expect(select(0)).toThrow("the ic-max-routes limit of zone az1 is exceeded");
 });
+
+test("a transit switch with a localnet port selects a router whose port is not yet in IC-SB", () => {
+  const link = {
+    name: "ts1-lr9",
+    type: "router",
+    addresses: ["router"],
+    options: { "router-port": "lr9-ts1" },
+  };
+  const port = { name: "lr9-ts1", mac: "0a:00:00:00:00:09", networks: ["169.254.100.9/24"] };
+  const fixture = new DeploymentFixture()
+    .add("az1.nb", "Logical_Router_Port", port)
+    .add("az1.nb", "Logical_Router", { name: "lr9", ports: [port.name] });
+  for (const row of [link, { name: "physical", type: "localnet", addresses: ["unknown"] }])
+    fixture.append("az1.nb", ["Logical_Switch", "ts1", "ports"], "Logical_Switch_Port", row);
+  const { loadedZones } = selectDomains(new DeploymentState(fixture.dumps), { switches: ["ts1"] });
+  const routers = [...(loadedZones.get("az1")?.view.nb.Logical_Router ?? [])];
+  expect(routers.map(({ name }) => name).sort()).toEqual(["lr1", "lr9"]);
+});

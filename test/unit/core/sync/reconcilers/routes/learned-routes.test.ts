@@ -387,6 +387,18 @@ describe("a route is learned", () => {
         operations: [expectedInsert],
       },
       {
+        name: "if it covers only a VIP of a load balancer that the router does not use",
+        given: mergeRows(router({ router: { load_balancer: ["own"] } }), route(), {
+          nb: {
+            Load_Balancer: [
+              { name: "own", vips: { "10.3.0.7:80": "10.9.0.1:80" } },
+              { name: "other", vips: { "10.2.0.7:80": "10.9.0.1:80" } },
+            ],
+          },
+        }),
+        operations: [expectedInsert],
+      },
+      {
         name: "to the network of a static route with other host bits",
         given: mergeRows(
           withStaticRoute({ ip_prefix: "10.2.0.9/24", nexthop: "10.0.0.9", external_ids: {} }),
