@@ -14,8 +14,9 @@ import {
 import { hasBehavior } from "#core/model/releases/releases";
 import { DISCARD_NEXTHOP, findAdjacentRouterPort, findOutputPort } from "#core/model/routing/next-hops";
 import type { Address, Prefix } from "#core/net/prefix";
-import { formatSupernet, parseNexthop, parseRoutePrefix } from "#core/net/prefix";
+import { formatPrefix, formatSupernet, parseNexthop, parseRoutePrefix } from "#core/net/prefix";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
+import { getOrCreate } from "#core/util/maps";
 import { compareNatural } from "#core/util/natural-order";
 import type { CompetingRoute } from "./best-route.ts";
 import { selectBestRoute } from "./best-route.ts";
@@ -110,6 +111,7 @@ const getLookupCache = memoizePerPass((view: ZoneView, router: LogicalRouter, _t
   lengths: listPrefixLengths(view, router),
   byDestination: new Map<AddressKey, LongestMatch>(),
   bySource: new Map<AddressKey, LongestMatch>(),
+  byPrefix: new Map<string, readonly ForwardingChoice[]>(),
 }));
 
 /** All prefix lengths, the longest first. */
@@ -180,13 +182,15 @@ export function lookupCoveringRoutes(
   router: LogicalRouter,
   prefix: Prefix,
   table: string,
-): ForwardingChoice[] {
-  for (const length of getLookupCache(view, router, table).lengths.destination) {
-    if (length > prefix.length) continue;
-    const chosen = lookupExactRoutes(view, router, prefix, length, table);
-    if (chosen.length > 0) return chosen;
-  }
-  return [];
+): readonly ForwardingChoice[] {
+  const { byPrefix, lengths } = getLookupCache(view, router, table);
+  return getOrCreate(byPrefix, formatPrefix(prefix), () => {
+    for (const length of lengths.destination) {
+      const chosen = length > prefix.length ? [] : lookupExactRoutes(view, router, prefix, length, table);
+      if (chosen.length > 0) return chosen;
+    }
+    return [];
+  });
 }
 
 /** Looks up the best of the routes to `destination` that have the given prefix length. */

@@ -6,7 +6,7 @@
 import { groupByKeys, memoizeByIdentity } from "#core/model/index";
 import { hostKeys } from "#core/net/port-addresses";
 import { ROUTER_PORT_OPTION, TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
-import type { LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
+import type { LogicalRouterPort, LogicalSwitch, LogicalSwitchPort, PortGroup } from "#core/schema/nb";
 import type { PortBinding } from "#core/schema/sb";
 import { getOrCreate } from "#core/util/maps";
 import type { DeploymentState } from "../state/deployment-state.ts";
@@ -28,6 +28,7 @@ export class ExternalNetwork {
   readonly #source: ScopedZone;
   readonly #ports: ReadonlyMap<LogicalSwitchPort, number>;
   #routerPorts: ReturnType<typeof indexRouterPorts> | undefined;
+  #linkGroups: readonly PortGroup[] | undefined;
   #bindings: ReturnType<typeof indexBindings> | undefined;
 
   constructor(source: ScopedZone, row: LogicalSwitch) {
@@ -65,6 +66,18 @@ export class ExternalNetwork {
   /** The MAC bindings of all router ports on the network. */
   get macBindings(): ReturnType<typeof listMacBindings> {
     return this.#getBindings().macBindings;
+  }
+
+  /** The groups with ACLs of the ports that only some domains select. Their ACLs apply to the whole switch. */
+  get linkGroups(): readonly PortGroup[] {
+    this.#linkGroups ??= [
+      ...new Set(
+        [...this.#ports.keys()]
+          .filter((port) => !isCommonPort(port))
+          .flatMap(({ _uuid }) => this.#source.nb.list("Port_Group", "ports", _uuid)),
+      ),
+    ].filter(({ acls }) => acls.length > 0);
+    return this.#linkGroups;
   }
 
   #getRouterPorts() {

@@ -577,6 +577,7 @@ export class RowCollector {
       const network = this.#findExternalNetwork(zone, row);
       // Until all ports are read, it is unknown whether the switch is an external network.
       if (!(network?.hasAllPorts ?? hasAllPorts(zone, row))) return;
+      for (const group of network?.linkGroups ?? []) this.#selectWithReferences(zone.nb, "Port_Group", group);
       for (const port of network?.commonPorts ?? listPorts(zone, row)) {
         this.#addSwitchPort(zone, port);
         if (transit !== undefined) this.#addPortName(port.name);

@@ -50,7 +50,8 @@ function omitUnusedVms(
   // a router port is not a gateway port, which makes the VMs sources of the router's traffic.
   const hasAcls = ({ _uuid }: LogicalSwitchPort) =>
     nb.list("Port_Group", "ports", _uuid).some(({ acls }) => acls.length > 0);
-  if (ls.acls.length > 0 || ports.some((port) => port.type === "switch" || hasAcls(port))) return;
+  if (ls.acls.length > 0 || network.linkGroups.length > 0) return;
+  if (ports.some((port) => port.type === "switch" || hasAcls(port))) return;
   if (!gateways.every(hasGatewayChassis)) return;
 
   const vms = new Set(ports.filter(({ type, addresses }) => type === "" && !addresses.includes("unknown")));

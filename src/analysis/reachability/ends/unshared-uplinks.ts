@@ -2,14 +2,15 @@
  * Finds the provider networks that only their own router uses. Each tenant can have an uplink in each zone, and the
  * paths to those would outnumber all others.
  *
- * Invariant: a path to such a network can only be blocked or not connected. Every test below therefore errs toward
- * keeping the network.
+ * Invariant: the configuration sends no traffic for such a network from one router to another, so a fault cannot
+ * take any away. Every test below errs toward keeping the network.
  */
 
 import { findIntendedPort, getEdgeNetworks, isEdge } from "#analysis/routing/edge-networks";
 import type { ZoneView } from "#core/model/index";
 import {
   listDynamicRoutes,
+  listLoadBalancers,
   listRouterPorts,
   listStaticRoutes,
   memoizeByIdentity,
@@ -18,7 +19,8 @@ import {
 import { findAttachedSwitch, hasReroutePolicy, isExternalPort } from "#core/model/routing/next-hops";
 import { listSwitchPorts } from "#core/model/workloads/switch-ports";
 import { parseNexthop, parseRoutePrefix, prefixesOverlap } from "#core/net/prefix";
-import type { LogicalRouterPort, LogicalRouterStaticRoute, LogicalSwitch } from "#core/schema/nb";
+import { listVipPrefixes } from "#core/net/vips";
+import type { LogicalRouterStaticRoute, LogicalSwitch } from "#core/schema/nb";
 import { getOrCreate } from "#core/util/maps";
 import type { ZoneRouter } from "#deployment/domains/domain-rows";
 import { getDomainRows } from "#deployment/domains/domain-rows";
@@ -47,16 +49,15 @@ const hasVmPort = memoizePerPass((view: ZoneView, ls: LogicalSwitch) =>
 
 /**
  * Returns a test for whether a route between the routers of a domain overlaps a network. The route can be in NB or in
- * IC-SB, or the filters can allow it while a fault withholds it.
+ * IC-SB, or the filters can allow it while a fault withholds it. The VIP of a switch counts as a route.
  */
 const getShareTest = memoizeByIdentity((state: DomainState): ((network: NetworkState) => boolean) => {
   const { deployment, domain, routers, lostAttachments } = state;
   const owners = [...routers, ...lostAttachments];
   if (domain.transitRouters.length > 0 || owners.some(mayForwardAnywhere)) return () => true;
   const routes = [...owners.flatMap(listInnerRoutes), ...getDomainRows(deployment, [domain]).listRoutes()];
-  const routed = [...new Set(routes.map(({ ip_prefix }) => ip_prefix))].flatMap(
-    (text) => parseRoutePrefix(text) ?? [],
-  );
+  const texts = [...routes.map(({ ip_prefix }) => ip_prefix), ...owners.flatMap(listSwitchVips)];
+  const routed = [...new Set(texts)].flatMap((text) => parseRoutePrefix(text) ?? []);
   const mayAdvertise = createAdvertisingTest(state);
   // The tenants of a hub have the same provider networks.
   const results = new Map<string, boolean>();
@@ -78,16 +79,31 @@ function mayForwardAnywhere(owner: ZoneRouter): boolean {
   );
 }
 
-/** Lists the configured and learned routes that are not known to leave OVN's routers. */
-const listInnerRoutes = memoizeByIdentity(({ view, router }: ZoneRouter) => {
-  const ports = listRouterPorts(view, router);
-  return listStaticRoutes(view, router).filter((route) => {
-    const port = findIntendedPort(view, ports, route);
-    return route.nexthop !== "discard" && (port === undefined || !leavesOvn(view, port, route));
-  });
-});
+/** A VIP on a switch can take a request for any address to a backend in another zone. */
+function listSwitchVips({ view, router }: ZoneRouter): string[] {
+  return listRouterPorts(view, router)
+    .flatMap((port) => findAttachedSwitch(view, port) ?? [])
+    .flatMap((ls) => getVipPrefixes(view, ls));
+}
 
-/** A port that has lost its transit switch is an edge too, so the port must lead to a physical network. */
-function leavesOvn(view: ZoneView, port: LogicalRouterPort, { nexthop }: LogicalRouterStaticRoute): boolean {
-  return isExternalPort(view, port) && isEdge(view, port, parseNexthop(nexthop));
+const getVipPrefixes = memoizePerPass((view: ZoneView, ls: LogicalSwitch) =>
+  listLoadBalancers(view, ls).flatMap(listVipPrefixes),
+);
+
+/** Lists the configured and learned routes, except those that discard packets or only lead to the outside world. */
+const listInnerRoutes = memoizeByIdentity((owner: ZoneRouter) =>
+  listStaticRoutes(owner.view, owner.router).filter(
+    (route) => route.nexthop !== "discard" && !isWayOut(owner, route),
+  ),
+);
+
+/**
+ * Checks whether a route sends all other destinations to a physical network. A more specific route shows that the
+ * router is meant to reach its prefix, even through a physical network.
+ */
+function isWayOut({ view, router }: ZoneRouter, route: LogicalRouterStaticRoute): boolean {
+  if (route.policy !== "src-ip" && parseRoutePrefix(route.ip_prefix)?.length !== 0) return false;
+  const port = findIntendedPort(view, listRouterPorts(view, router), route);
+  // A port that has lost its transit switch is an edge too.
+  return port !== undefined && isExternalPort(view, port) && isEdge(view, port, parseNexthop(route.nexthop));
 }

@@ -165,26 +165,23 @@ export function runProbe(
     const isClosed = found[0] === null && destination.kind === "service" && !isTranslated;
     return isClosed ? [describeClosedPort(destination, probe)] : found;
   });
-  // If the configuration stops every branch of the request early, the reply cannot affect the result and is
-  // not traced.
-  const isStoppedEarly = (paths: readonly PacketPath[]) =>
-    paths.every(
-      (path) =>
-        !path.steps.some(seeksHost) &&
-        assessRequest(path).every((cause) => cause !== null && isIntended(cause)),
-    );
+  // If the configuration stops every branch of the request, the reply cannot affect the result and is not traced.
+  const isStopped = (path: PacketPath) =>
+    assessRequest(path).every((cause) => cause !== null && isIntended(cause));
   const complete = tracePacket(
     deployment,
     { ...from, usesHostAcls: checkEnd !== undefined },
     to,
     probe.service,
     lookups,
-    (paths) => !isStoppedEarly(paths),
+    (paths) => !paths.every(isStopped),
   );
   if (complete === null) return createFailure();
   const traced = omitLocalBackends(complete);
   // The route that a peer takes is inferred from the routers of the destination's zone.
-  const isStoppedAtSource = source.peer === undefined && isStoppedEarly(traced.forward.paths);
+  const isStoppedAtSource =
+    source.peer === undefined &&
+    traced.forward.paths.every((path) => !path.steps.some(seeksHost) && isStopped(path));
   const branches = traced.forward.paths.map(assessRequest);
   const requests = branches.flat();
   const deliveries = traced.forward.paths.map((path, i) => findDelivery(path, branches[i]?.[0], destination));

@@ -101,6 +101,20 @@ const CHANGES = {
     }),
   "a duplicate address on the provider network": (fixture, tenant) =>
     fixture.set("az1.nb", "Logical_Router_Port", getUplink(tenant), { networks: ["198.18.0.1/24"] }),
+  "a port group of one uplink": (fixture, tenant) =>
+    fixture
+      .add("az1.nb", "ACL", {
+        _uuid: `pg${tenant}`,
+        direction: "from-lport",
+        priority: 1,
+        match: "ip4",
+        action: "drop",
+      })
+      .add("az1.nb", "Port_Group", {
+        name: `pg${tenant}`,
+        ports: [`${getUplink(tenant)}-peer`],
+        acls: [`pg${tenant}`],
+      }),
   "a gateway": (fixture) => fixture.set("az1.sb", "Chassis", "gw2", { transport_zones: ["other"] }),
   "a tunnel address": (fixture) => fixture.set("az1.sb", "Encap", "gw2", { ip: "10.255.9.9" }),
   "a new gateway": (fixture, tenant) => addChassis(`gw${tenant + 2}`, "registered")(fixture),
@@ -256,6 +270,7 @@ test.each<[ChangeName, string[]]>([
   ["a released port", ["ts2"]],
   ["an address set", ["ts2", "ts3"]],
   ["a new tenant", ["ts102"]],
+  ["a port group of one uplink", ["ts1", "ts2", "ts3", "ts4"]],
   ["a gateway", ["ts1", "ts2", "ts3", "ts4"]],
 ])("a change of %s selects %j", (name, expected) => {
   const states = [buildState([]), buildState([[name, 2]])] as const;

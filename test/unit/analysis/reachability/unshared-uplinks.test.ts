@@ -5,7 +5,7 @@ import { analyzeReachability, compareReachability } from "#analysis/reachability
 import { listTenantNetworks } from "#analysis/reachability/tenant-networks";
 import { runSteps } from "#core/util/steps";
 import { DeploymentState } from "#deployment/state/deployment-state";
-import { forgetRoutes, setZoneOptions } from "#test/harness/analysis/fixture-mutations";
+import { addLoadBalancers, forgetRoutes, setZoneOptions } from "#test/harness/analysis/fixture-mutations";
 import { Layout } from "./layout.ts";
 
 const UPLINK = "203.0.113.0/24";
@@ -58,6 +58,17 @@ test.each<[string, (layout: Layout) => unknown, string]>([
   ],
   ["a route without a port", (layout) => layout.route("az1/lr1", UPLINK, "192.0.2.1"), "broken"],
   ["a dynamic route", ({ fixture }) => fixture.add("az1.sb", "Learned_Route", dynamicRoute), "reachable"],
+  [
+    "a static route through an uplink",
+    (layout) => layout.uplink("az1/lr1", "up", "192.0.2.2/24").route("az1/lr1", UPLINK, "192.0.2.1"),
+    "unknown",
+  ],
+  [
+    "a VIP of a switch",
+    ({ fixture }) =>
+      addLoadBalancers(1, "ls1", { name: "lb", vips: { "203.0.113.51:80": "10.0.2.10:80" } })(fixture),
+    "blocked",
+  ],
   ["a stale route in IC-SB", (layout) => layout.advertise(UPLINK), "not-connected"],
   [
     "a reroute policy",
