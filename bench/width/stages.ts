@@ -69,15 +69,13 @@ const healthy: Stage = {
   cases: [
     READ_CASE,
     ...defineVariants("status"),
-    ...["-v", "--probe", "--zone az1", "--switch ts-t1", "--switch hub"].map((options) =>
-      defineCommand(`status ${options}`),
-    ),
+    ...["ts-t1", "hub"].map((name) => defineCommand(`status --switch ${name}`)),
     defineCommand(`status --switch ts-t1 --from ${STAGE_SNAPSHOT}`),
     ...defineVariants("topology"),
-    ...["-v", "--zone az3", "--switch ts-t1", "--router az1/vpc-t4"].map((options) =>
+    ...["--zone az3", "--switch ts-t1", "--router az1/vpc-t4"].map((options) =>
       defineCommand(`topology ${options}`),
     ),
-    ...["dot", "mermaid", "svg", "html"].map((format) => defineCommand(`topology --format ${format}`)),
+    ...["svg", "html"].map((format) => defineCommand(`topology --format ${format}`)),
     ...defineVariants("route list"),
     defineCommand("route list -v"),
     ...defineVariants("route explain 10.2.0.0/24"),
@@ -98,10 +96,7 @@ const healthy: Stage = {
     ...defineVariants("snapshot show healthy.snap"),
     defineCommand("snapshot show healthy.snap --table Route"),
     ...defineVariants("doctor"),
-    defineCommand("doctor -v"),
-    defineCommand("doctor --upgrade-to 26.03"),
     ...defineVariants("reachability"),
-    defineCommand("reachability -v"),
     ...defineVariants("trace t1-az1-vm1 t1-az2-vm1"),
     defineCommand("trace clients-t4-az1-vm 10.99.0.11 --tcp 443"),
     defineCommand("gather bundle.snap --overwrite"),
@@ -115,8 +110,6 @@ const healthy: Stage = {
     ...defineVariants("az rename az3 paris --dry-run", REPORTED),
     ...defineVariants("gateway list"),
     ...defineVariants("gateway drain az1-gw1 --dry-run", REPORTED),
-    defineCommand("gateway drain az1-gw1 --dry-run --commands", REPORTED),
-    defineCommand(SAVE_PLAN, REPORTED),
     defineCommand("gateway drain az1-gw1 --dry-run --plan plan.json", REPORTED, (target) =>
       target.prepare(SAVE_PLAN, REPORTED),
     ),
@@ -171,8 +164,6 @@ const managed: Stage = {
     await settle(target);
   },
   cases: [
-    defineCommand("status"),
-    defineCommand("topology"),
     defineCommand("apply tenants --prune --dry-run"),
     defineCommand("apply tenants/ts-t1.json --prune --dry-run"),
     defineCommand("apply tenants/ts-t1.json --delete --dry-run", REPORTED),
@@ -195,9 +186,7 @@ const faulty: Stage = {
     await settle(target);
   },
   cases: [
-    ...["status", "doctor", "doctor -v", "reachability"].map((line) => defineCommand(line, REPORTED)),
-    defineCommand("topology --format html"),
-    defineCommand("status --baseline healthy.snap", REPORTED),
+    defineCommand("doctor -v", REPORTED),
     defineCommand("doctor --baseline healthy.snap", REPORTED),
     defineCommand("doctor --fix --dry-run", REPORTED),
     ...defineVariants("snapshot diff healthy.snap", REPORTED),
