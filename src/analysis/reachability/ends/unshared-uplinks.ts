@@ -17,7 +17,7 @@ import {
   memoizePerPass,
 } from "#core/model/index";
 import { findAttachedSwitch, hasReroutePolicy, isExternalPort } from "#core/model/routing/next-hops";
-import { listSwitchPorts } from "#core/model/workloads/switch-ports";
+import { hasVmPort } from "#core/model/workloads/switch-ports";
 import { parseNexthop, parseRoutePrefix, prefixesOverlap } from "#core/net/prefix";
 import { listVipPrefixes } from "#core/net/vips";
 import type { LogicalRouterStaticRoute, LogicalSwitch } from "#core/schema/nb";
@@ -42,10 +42,6 @@ function hasVms({ owner, key }: NetworkState): boolean {
   const ls = owner && port && findAttachedSwitch(owner.view, port);
   return !owner || !ls || hasVmPort(owner.view, ls);
 }
-
-const hasVmPort = memoizePerPass((view: ZoneView, ls: LogicalSwitch) =>
-  listSwitchPorts(view, ls).some(({ type }) => type === ""),
-);
 
 /**
  * Returns a test for whether a route between the routers of a domain overlaps a network. The route can be in NB or in

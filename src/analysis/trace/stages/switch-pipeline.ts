@@ -4,8 +4,7 @@ import { changeNexthopFix, disableDynamicLearningFix } from "#analysis/fixes/fix
 import { describeUninstalled } from "#analysis/routing/uninstalled-rules";
 import { createLagId } from "#core/model/diagnostics/faults";
 import { findBoundChassis, findRedirectBinding, findRedirectChassis } from "#core/model/gateways/chassis";
-import type { ZoneView } from "#core/model/index";
-import { memoizePerPass, routerPortRef, switchPortRef, switchRef } from "#core/model/index";
+import { routerPortRef, switchPortRef, switchRef } from "#core/model/index";
 import { hasBehavior } from "#core/model/releases/releases";
 import { isOnPortNetwork } from "#core/model/routing/next-hops";
 import { findRouterLinkFault } from "#core/model/routing/router-link-faults";
@@ -16,7 +15,7 @@ import {
   findPortSwitch,
   hasLocalnetPort,
   hasPortAddress,
-  listSwitchPorts,
+  hasVmPort,
   receivesRouterMac,
 } from "#core/model/workloads/switch-ports";
 import type { Address } from "#core/net/prefix";
@@ -249,10 +248,6 @@ function deliverToAnyHost(trace: TraceState, ls: LogicalSwitch): NextStage[] {
   const arrived = addSteps(there, { kind: "delivery", zone: zone.name, row, chassis: chassis?.name ?? null });
   return endTrace(updateTrace(arrived, { deliveredTo: row }));
 }
-
-const hasVmPort = memoizePerPass((view: ZoneView, ls: LogicalSwitch) =>
-  listSwitchPorts(view, ls).some(({ type }) => type === ""),
-);
 
 /**
  * Checks the port of a VM that is a route's next hop. A trace to a network ignores the state of single VM

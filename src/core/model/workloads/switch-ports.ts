@@ -85,3 +85,8 @@ export function hasBridgeMapping(chassis: Chassis, port: LogicalSwitchPort): boo
       .some((mapping) => mapping.startsWith(prefix)) ?? true
   );
 }
+
+/** Checks whether a switch has a port of a VM, whether or not the VM is running. */
+export const hasVmPort = memoizePerPass((view: ZoneView, ls: LogicalSwitch) =>
+  listSwitchPorts(view, ls).some(({ type }) => type === ""),
+);
