@@ -295,7 +295,7 @@ case $mode in
     ;;
   --demo) unpack_for_demo ;;
   --native) for arch in "$(node -p process.arch)" ${ARCH:+"$ARCH"}; do install_bun "$arch"; done ;;
-  --tools) for directory in tools/docs tools/package; do install_node_packages "$directory"; done ;;
+  --tools) for directory in scripts/docs/tools scripts/package/tools; do install_node_packages "$directory"; done ;;
   --guest) install_debian_packages qemu-system-x86:qemu-system-x86_64 kmod:depmod ;;
   --release)
     for arch in x64 arm64; do install_bun "$arch"; done
@@ -304,7 +304,7 @@ case $mode in
     ;;
   --package)
     for arch in x64 arm64; do install_bun "$arch"; done
-    install_node_packages tools/package
+    install_node_packages scripts/package/tools
     install_debian_packages "${package_needs[@]}"
     unpack_for_tests
     install_conda_programs

@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
 # `npm run docs`: generates the HTML API documentation of ovsdb-client-ts in docs/api.
 #
-# typedoc needs the compiler's JavaScript API, which TypeScript 7 lacks, so tools/docs has its own compiler.
+# typedoc needs the compiler's JavaScript API, which TypeScript 7 lacks, so scripts/docs/tools has its own compiler.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 
 scripts/setup.sh --check --tools
 rm -rf docs/api
 cd packages/ovsdb-client-ts
-node ../../tools/docs/node_modules/typedoc/bin/typedoc "$@"
+node ../../scripts/docs/tools/node_modules/typedoc/bin/typedoc "$@"

@@ -166,6 +166,6 @@ export async function waitForFlows(sandbox: Sandbox, chassis: Iterable<Chassis>)
   const sync = ["--wait=hv", "--timeout=60", "sync"];
   await Promise.all(listZones(sandbox).map((zone) => sandbox.run("ovn-nbctl", sync, zone)));
   // Force a recompute, because OVN 23.03 keeps using the old tunnel key of a port after the key changes
-  // (findings/peer-keeps-old-key.sh).
+  // (test/ovn-behavior/peer-keeps-old-key.sh).
   await Promise.all([...chassis].map((node) => node.recompute()));
 }

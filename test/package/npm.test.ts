@@ -8,7 +8,7 @@ import { ROOT } from "../harness/programs/built-programs.ts";
 import { copyCheckout, PACK_TIMEOUT_MS, packPackage } from "../harness/programs/checkout.ts";
 import { runProgram } from "../harness/programs/ic-daemon.ts";
 
-const TOOLS = join(ROOT, "tools/package/node_modules/.bin");
+const TOOLS = join(ROOT, "scripts/package/tools/node_modules/.bin");
 
 let directory = "";
 beforeAll(() => {

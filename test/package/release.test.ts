@@ -133,7 +133,7 @@ test("the SBOM is valid CycloneDX 1.6", async () => {
     const { JsonStrictValidator } = require("@cyclonedx/cyclonedx-library/Validation");
     const sbom = require("node:fs").readFileSync(process.argv[1], "utf8");
     new JsonStrictValidator("1.6").validate(sbom).then((errors) => console.log(JSON.stringify(errors)));`;
-  const cwd = join(ROOT, "tools/package");
+  const cwd = join(ROOT, "scripts/package/tools");
   const { stdout } = await execute(process.execPath, ["--eval", script, join(release, SBOM)], { cwd });
   expect(JSON.parse(stdout)).toBeNull();
 });

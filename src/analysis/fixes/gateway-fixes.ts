@@ -184,7 +184,7 @@ function removeGatewayFix({ name: zone, view }: LoadedZone, port: LogicalRouterP
     const fix = nbctlFix(zone, [nbCommand("ha-chassis-group-remove-chassis", [record, chassis])]);
     return addCondition(fix, "no other port in the group needs the chassis");
   }
-  // `lrp-del-gateway-chassis PORT gw10` can remove gw1 instead (findings/gateway-removal-by-prefix.sh).
+  // `lrp-del-gateway-chassis PORT gw10` can remove gw1 instead (test/ovn-behavior/gateway-removal-by-prefix.sh).
   const writes = listAssignedGateways(view, port)
     .filter((gateway) => gateway.chassis === chassis)
     .map(({ row }) =>

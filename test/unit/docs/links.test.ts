@@ -8,7 +8,6 @@ const SEARCH_PATHS = [
   "bench",
   "contrib",
   "docs",
-  "findings",
   "packages/ovsdb-client-ts/README.md",
   "scripts",
   "src",
@@ -23,7 +22,7 @@ const PAGES = [
           join(place, path),
         ),
   ),
-].filter((path) => path.endsWith(".md"));
+].filter((path) => path.endsWith(".md") && !path.includes("/node_modules/"));
 
 /** Reads a page without its code blocks, in which a shell comment would look like a heading. */
 function readProse(page: string): string {

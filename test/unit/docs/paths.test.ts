@@ -19,7 +19,7 @@ const PAGES = [
 const GENERATED_PATHS = new Set(["docs/api"]);
 
 const ROOT_PATH_PATTERN =
-  /(?<![\w/.-])(?:\.ci|bench|bin|completion|contrib|docs|findings|json-schema|man|packages|scripts|src|test)\/[\w./*-]*[\w*]/g;
+  /(?<![\w/.-])(?:\.ci|bench|bin|completion|contrib|docs|json-schema|man|packages|scripts|src|test)\/[\w./*-]*[\w*]/g;
 const FILE_PATTERN = /(?<![\w/.*-])[\w./*-]+\.(?:ts|mjs|cjs|mdoc|md|jsonc?|sh)(?![\w-])/g;
 const LINK_PATTERN = /\]\(([^):#]+)[)#]/g;
 
@@ -30,7 +30,9 @@ function listPaths(directory: string): string[] {
   );
 }
 
-const sources = ["src", "scripts", "test", "packages/ovsdb-client-ts/src"].flatMap(listPaths);
+const sources = ["src", "scripts", "test", "packages/ovsdb-client-ts/src"]
+  .flatMap(listPaths)
+  .filter((path) => !path.includes("/node_modules/"));
 
 /** Returns a matcher in which `*` stands for part of a name. */
 function createGlobMatcher(pattern: string): (path: string) => boolean {

@@ -5,7 +5,7 @@
  *
  * To reply to a monitor request, ovsdb-server copies every row of the tables, including rows that do not
  * match, and blocks other clients in the meantime. For a condition change, the server reads the rows without
- * copying them (findings/monitor-copies-rows.sh).
+ * copying them (test/ovn-behavior/monitor-copies-rows.sh).
  */
 
 import { checkObjectReply } from "../jsonrpc/check-reply.ts";

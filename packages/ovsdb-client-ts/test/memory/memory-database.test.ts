@@ -57,7 +57,7 @@ type Source = Pick<MemoryDatabase, "table">;
 /**
  * Returns the rows of all tables, with dangling references removed from the `friends` column. ovsdb-server
  * 3.1 fails to remove a weak reference if one transaction both deletes the referenced row and modifies the
- * referencing row (findings/weak-reference-kept.sh).
+ * referencing row (test/ovn-behavior/weak-reference-kept.sh).
  */
 function contents(source: Source) {
   const isThere = (uuid: unknown) => source.table("House").has(String(uuid));

@@ -37,7 +37,10 @@ export const NORTHD_BEHAVIORS = {
   /** A router can have a port in another zone, as a transit router does. */
   "remote-router-ports": { since: ["25.03.0"], source: "packets on 23.03.1, 24.03 and 25.03.0" },
   /** With `default_acl_drop`, a switch that has a load balancer but no ACL drops IP packets. */
-  "default-acl-drop-without-acls": { until: ["23.06.0"], source: "findings/default-acl-drop-balancer.sh" },
+  "default-acl-drop-without-acls": {
+    until: ["23.06.0"],
+    source: "test/ovn-behavior/default-acl-drop-balancer.sh",
+  },
   /**
    * A distributed router keeps SNAT and DNAT connections in one table, and does not track untranslated inbound
    * connections.

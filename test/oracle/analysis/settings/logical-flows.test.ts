@@ -64,7 +64,7 @@ function listDocumentedOptions(root: string): { table: string; key: string }[] {
 
 /**
  * Lists the number and the action of an ECMP member separately, because ovn-northd can swap the numbers in an unchanged
- * group (findings/ecmp-members-renumbered.sh). A lost number and a changed next hop remain differences.
+ * group (test/ovn-behavior/ecmp-members-renumbered.sh). A lost number and a changed next hop remain differences.
  */
 function splitEcmpMember(flow: string): string[] {
   const unnumbered = flow.replace(/(lr_in_ip_routing_ecmp.*reg8\[16\.\.31\] ==) \d+/, "$1 MEMBER");

@@ -1,4 +1,5 @@
-# Sourced by the findings. Unpacks pinned Debian packages into a temporary directory that is removed on exit. Nothing is installed.
+# Sourced by the scripts in this directory. Unpacks pinned Debian packages into a temporary directory that is removed
+# on exit. Nothing is installed.
 #
 #   OVS, OVN        the versions in Debian 12
 #   fetch NAME...   unpacks packages `NAME=VERSION`, and what their programs need; sets PATH and LD_LIBRARY_PATH
@@ -43,7 +44,7 @@ fetch_trixie() {
   local options=(-qq -o "Dir::Etc::SourceList=$apt/sources.list" -o Dir::Etc::SourceParts=/dev/null -o "Dir::State=$apt"
     -o Dir::State::Status=/dev/null -o "Dir::Cache=$apt" -o APT::Sandbox::User=root -o Acquire::Languages=none)
   mkdir -p "$apt"/{lists,archives}/partial "$work/root" "$work/bin"
-  mirror=$("$(dirname "${BASH_SOURCE[0]}")/../scripts/apt/find-debian-mirror.sh")
+  mirror=$("$(dirname "${BASH_SOURCE[0]}")/../../scripts/apt/find-debian-mirror.sh")
   echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $mirror trixie main" >"$apt/sources.list"
   apt-get "${options[@]}" update
   apt-get "${options[@]}" install --download-only --no-install-recommends \
