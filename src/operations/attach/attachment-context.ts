@@ -1,15 +1,15 @@
-// Database access and address reservations for `attachRouter` and `detachRouter`.
+/** Opens the databases in which `attachRouter` and `detachRouter` change a router's attachment. */
 
-import { findRoutersByName, formatReservationKey } from "#core/model/index";
-import type { DatabaseEdit } from "#core/model/tables/database-edit";
-import { ConflictError, PreconditionError } from "#core/model/tables/database-edit";
-import { buildCreationHint, findIntendedName } from "#core/util/known-names";
+import { PreconditionError } from "#core/model/tables/database-edit";
+import { buildCreationHint } from "#core/util/known-names";
 import { listLocalNames } from "#core/util/local-names";
 import { resolveRouterName } from "#deployment/names/neutron-names";
-import { requireAddressPool } from "../ipam/reservations.ts";
 import type { ChangeSession, OpenDatabase } from "../pipeline/index.ts";
 import type { RouterAttachment } from "./attach.ts";
 import { ensureLocalSwitch, findAttachment } from "./attach.ts";
+import { inferZone } from "./infer-zone.ts";
+import { rejectSwitchAsRouter } from "./name-hints.ts";
+import { hasSwitch, hasTransitRouter } from "./name-lookup.ts";
 import type { AttachRouterSpec, RouterLink } from "./router-spec.ts";
 
 /** A router or switch in a zone, together with the databases that store its attachments. */
@@ -79,174 +79,6 @@ export function toLocalNames({ zone, nb }: AttachmentContext, spec: AttachRouter
 export function requireName(subject: string, name: string): void {
   if (name === "")
     throw new PreconditionError(`the name of the ${subject} must not be empty`, { code: "invalid-argument" });
-}
-
-function hasSwitch(nb: OpenDatabase<"nb">, name: string): boolean {
-  return nb.table("Logical_Switch").index(["name"]).count(name) > 0;
-}
-
-function hasRouter(nb: OpenDatabase<"nb">, name: string): boolean {
-  return findRoutersByName(nb.table("Logical_Router"), name).length > 0;
-}
-
-/** Checks whether a zone has a logical router or a logical switch with this name. */
-export function hasRouterOrSwitch(nb: OpenDatabase<"nb">, name: string): boolean {
-  return hasSwitch(nb, name) || hasRouter(nb, name);
-}
-
-/** Returns a hint with the row name that is closest to a misspelled name, if there is one. */
-export function suggestClosestName(name: string, rows: Iterable<{ readonly name: string }>): string[] {
-  const closest = findIntendedName(
-    name,
-    Array.from(rows, (row) => row.name),
-  );
-  return closest === undefined ? [] : [`did you mean "${closest}"?`];
-}
-
-/**
- * Describes a name that the zones do not have. A transit router accepts a switch too, so the name can then be
- * either.
- *
- * @param zones default: all configured zones
- */
-export function describeUnknownRouter(
-  session: ChangeSession,
-  { router, transit }: RouterLink,
-  zones: readonly string[] = listConfiguredZones(session),
-): { noun: string; hints: string[] } {
-  const acceptsSwitch = hasTransitRouter(session, transit);
-  const rows = zones.flatMap((zone) => {
-    const nb = session.openZone("nb", zone);
-    return [...nb.table("Logical_Router"), ...(acceptsSwitch ? nb.table("Logical_Switch") : [])];
-  });
-  return { noun: acceptsSwitch ? "router or switch" : "router", hints: suggestClosestName(router, rows) };
-}
-
-function hasTransitRouter({ icNb }: ChangeSession, name: string): boolean {
-  return icNb.table("Transit_Router").index(["name"]).count(name) > 0;
-}
-
-function listConfiguredZones(session: ChangeSession): string[] {
-  return [...session.deployment().zones.keys()].filter((zone) => session.getZoneEndpoints(zone)?.nb != null);
-}
-
-/** @throws PreconditionError if `link.router` names only switches, unless `link.transit` is a transit router */
-function rejectSwitchAsRouter(session: ChangeSession, { zone, router: name, transit }: RouterLink): void {
-  if (hasTransitRouter(session, transit)) return;
-  const zones = zone === undefined ? listConfiguredZones(session) : [zone];
-  const databases = zones.map((candidate) => session.openZone("nb", candidate));
-  if (databases.some((nb) => hasRouter(nb, name)) || !databases.some((nb) => hasSwitch(nb, name))) return;
-  const isTransitSwitch = (text: string) =>
-    session.icNb.table("Transit_Switch").index(["name"]).count(text) > 0;
-  if (isTransitSwitch(name))
-    throw new PreconditionError(`${name} is a transit switch, not a router`, {
-      code: "unknown-router",
-      hints: ["name the router first, then the transit switch"],
-    });
-  if (isTransitSwitch(transit))
-    throw new PreconditionError(`${name} is a switch, not a router`, {
-      code: "unknown-router",
-      hints: ["a switch can be attached only to a transit router"],
-    });
-  throw new PreconditionError(`unknown transit router "${transit}"`, {
-    code: "unknown-transit-switch",
-    hints: [
-      ...suggestClosestName(transit, session.icNb.table("Transit_Router")),
-      `if it was deleted, remove its port from switch ${name} with ovn-nbctl lsp-del`,
-    ],
-  });
-}
-
-/**
- * Selects the zone for a router that was specified without a zone. If only one zone is configured, that zone
- * is selected. Otherwise, the function looks for a zone that has a router or switch with the given name.
- *
- * @throws PreconditionError if no zone or several zones match, or if a zone that could match is unreadable
- */
-function inferZone(session: ChangeSession, link: RouterLink, selectZone?: () => string): string {
-  const { router } = link;
-  const zones = listConfiguredZones(session);
-  if (zones.length === 1 && zones[0] !== undefined) return zones[0];
-  if (zones.length === 0)
-    throw new PreconditionError("no zone is configured", {
-      code: "invalid-config",
-      hints: [{ parts: ["add a zone to ", { option: "configuredZones", values: ["ZONE"] }] }],
-    });
-  const [found, ...others] = zones.filter((zone) => hasRouterOrSwitch(session.openZone("nb", zone), router));
-  if (found !== undefined && others.length === 0) return found;
-  if (found === undefined && selectZone !== undefined) return selectZone();
-  if (found === undefined) {
-    const { noun, hints } = describeUnknownRouter(session, link);
-    throw new PreconditionError(`unknown ${noun} "${router}"`, {
-      code: "unknown-router",
-      hints: [...hints, `searched zones ${zones.join(", ")}`],
-    });
-  }
-  // Every zone has a copy of a transit router.
-  if (hasTransitRouter(session, router))
-    throw new PreconditionError(`${router} is a transit router`, {
-      code: "invalid-argument",
-      hints: ["name the router or switch first, then the transit router"],
-    });
-  const matches = [found, ...others];
-  const isRouter = matches.every((zone) => hasRouter(session.openZone("nb", zone), router));
-  throw new PreconditionError(
-    `${isRouter ? "router" : "the name"} ${router} exists in several zones: ${matches.join(", ")}`,
-    {
-      code: "invalid-argument",
-      hints: [`use ZONE/${isRouter ? "ROUTER" : "NAME"}`],
-    },
-  );
-}
-
-/** Returns the name under which a router reserves addresses. */
-export const getReservationOwner = ({ zone, router }: Pick<AttachmentContext, "zone" | "router">) =>
-  `${zone}/${router}`;
-
-/** A change to the addresses that are reserved for a router's port. */
-export interface ReservationChange {
-  readonly wanted: readonly string[];
-  /** The addresses of the router's other ports on the switch. These addresses stay reserved. */
-  readonly kept: readonly string[];
-  /** The existing switch port. It may already have some of the requested addresses. */
-  readonly port?: string | undefined;
-}
-
-/**
- * Builds an edit that reserves the requested addresses for the router and releases the router's other
- * reservations on the transit switch. The edit skips any address that already has another owner. The skipped
- * addresses are reported during validation.
- */
-export function buildReservationEdit(
-  context: AttachmentContext,
-  name: string,
-  { wanted, kept, port }: ReservationChange,
-): DatabaseEdit<"icNb"> {
-  const owner = getReservationOwner(context);
-  const ownNames = port === undefined ? [owner] : [owner, port];
-  const { pool: plannedPool } = requireAddressPool(context, name);
-  const original = plannedPool.reservedBy(owner);
-  const free = wanted.filter((address) => plannedPool.findOtherOwner(address, ownNames) === undefined);
-  const rollback: DatabaseEdit<"icNb">["fill"] = (txn) => {
-    const { ts, pool } = requireAddressPool(context, name);
-    for (const address of pool.reservedBy(owner))
-      if (!original.includes(address))
-        txn.removeKey("Transit_Switch", ts._uuid, "external_ids", formatReservationKey(address));
-  };
-  const fill: DatabaseEdit<"icNb">["fill"] = (txn) => {
-    const { ts, pool } = requireAddressPool(context, name);
-    txn.verify("Transit_Switch", ts._uuid, ["external_ids"]);
-    for (const address of pool.reservedBy(owner))
-      if (!wanted.includes(address) && !kept.includes(address))
-        txn.removeKey("Transit_Switch", ts._uuid, "external_ids", formatReservationKey(address));
-    for (const address of free) {
-      const other = pool.findOtherOwner(address, ownNames);
-      if (other !== undefined)
-        throw new ConflictError(`${address} was just allocated to ${other}; run the command again`);
-      txn.setKey("Transit_Switch", ts._uuid, "external_ids", formatReservationKey(address), owner);
-    }
-  };
-  return { database: "icNb", zone: null, fill, rollback };
 }
 
 /**

@@ -8,8 +8,9 @@ import { suggestArgv } from "#core/util/suggested-commands";
 import { requireAddressPool } from "../ipam/reservations.ts";
 import type { ChangeRequest, ChangeSession } from "../pipeline/index.ts";
 import type { AttachmentContext } from "./attachment-context.ts";
-import { buildReservationEdit, describeUnknownRouter, getReservationOwner } from "./attachment-context.ts";
+import { describeUnknownRouter } from "./name-hints.ts";
 import { getDefaultPortNames } from "./port-names.ts";
+import { buildReservationEdit, getReservationOwner } from "./reservation-edit.ts";
 import type { RouterLink } from "./router-spec.ts";
 import { removeTransitRouterPort } from "./transit-router.ts";
 import {

@@ -9,16 +9,12 @@ import type { ChangeOptions, ChangeRequest, ChangeSession } from "../pipeline/in
 import { applyChange, CHANGE_OPTIONS, SESSION } from "../pipeline/index.ts";
 import { removeAttachment } from "./attach.ts";
 import type { AttachmentContext } from "./attachment-context.ts";
-import {
-  buildReservationEdit,
-  hasRouterOrSwitch,
-  readAttachment,
-  resolveAttachmentContext,
-  toLocalNames,
-} from "./attachment-context.ts";
+import { readAttachment, resolveAttachmentContext, toLocalNames } from "./attachment-context.ts";
 import { findFormerZone, planLeftoverRemoval } from "./deleted-router.ts";
 import { isMissingSwitch, planMissingSwitchDetach } from "./deleted-switch.ts";
+import { hasRouterOrSwitch } from "./name-lookup.ts";
 import { getDefaultTransitRouterPortName } from "./port-names.ts";
+import { buildReservationEdit } from "./reservation-edit.ts";
 import type { RouterChangeResult, RouterLink } from "./router-spec.ts";
 import { ROUTER_LINK } from "./router-spec.ts";
 import { disconnectRouter, disconnectSwitch, removeTransitRouterPort } from "./transit-router.ts";

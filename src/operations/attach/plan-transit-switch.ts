@@ -27,8 +27,9 @@ import {
   findTagRuleErrors,
 } from "./attach-checks.ts";
 import type { AttachmentContext } from "./attachment-context.ts";
-import { buildReservationEdit, getReservationOwner, readAttachment } from "./attachment-context.ts";
+import { readAttachment } from "./attachment-context.ts";
 import { getDefaultPortNames } from "./port-names.ts";
+import { buildReservationEdit, getReservationOwner } from "./reservation-edit.ts";
 import type { AttachRouterSpec } from "./router-spec.ts";
 
 /**

@@ -8,7 +8,7 @@ import type { Hint } from "#core/util/problem";
 import { isLoaded, isPeer } from "#deployment/state/deployment-state";
 import type { OpenDatabase } from "../pipeline/index.ts";
 import type { AttachmentContext } from "./attachment-context.ts";
-import { suggestClosestName } from "./attachment-context.ts";
+import { suggestClosestName } from "./name-hints.ts";
 import { getDefaultTransitRouterPortName } from "./port-names.ts";
 import type { RouterLink } from "./router-spec.ts";
 

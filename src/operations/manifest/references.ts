@@ -6,7 +6,7 @@ import { isSharedTransit } from "#core/model/transit/shared-transits";
 import type { LogicalRouter } from "#core/schema/nb";
 import { groupByKeys } from "#core/util/group-by";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import { suggestClosestName } from "../attach/attachment-context.ts";
+import { suggestClosestName } from "../attach/name-hints.ts";
 import { TRANSIT_KINDS } from "./apply-ic.ts";
 import type { ZoneRequest } from "./apply-zone.ts";
 import { locateAttachment } from "./apply-zone.ts";

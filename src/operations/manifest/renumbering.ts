@@ -23,7 +23,7 @@ import { SUBNET_KEY } from "#core/schema/keys/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import type { Problem } from "#core/util/problem";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import { getReservationOwner } from "../attach/attachment-context.ts";
+import { getReservationOwner } from "../attach/reservation-edit.ts";
 import type { AddressPool } from "../ipam/address-pool.ts";
 import type { DesiredAttachment, ZoneRequest } from "./apply-zone.ts";
 import type { Claim } from "./claims.ts";
