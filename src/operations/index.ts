@@ -25,7 +25,6 @@ export type { DeploymentDiagnosis } from "#analysis/status/diagnose-deployment";
 export { diagnoseDeployment } from "#analysis/status/diagnose-deployment";
 export type { GatewayList, ListedGateway, ListedTransitPort } from "#analysis/status/gateways";
 export { listGateways } from "#analysis/status/gateways";
-export type { ZoneMode } from "#analysis/status/stages";
 export type {
   DeploymentStatus,
   Health,
@@ -35,7 +34,8 @@ export type {
   StatusReport,
   TenantStatus,
   ZoneStatus,
-} from "#analysis/status/status";
+} from "#analysis/status/health";
+export type { ZoneMode } from "#analysis/status/stages";
 export { computeStatus } from "#analysis/status/status";
 export type { ZoneVersions } from "#analysis/status/versions";
 export type { DeploymentEndpoints } from "#core/connection/endpoints";

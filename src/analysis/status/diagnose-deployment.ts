@@ -7,7 +7,7 @@ import { groupByCause } from "../doctor/causes.ts";
 import type { BaselineOptions, DoctorReport } from "../doctor/run/run-checks.ts";
 import { BASELINE_OPTIONS, DOCTOR_CHECKS } from "../doctor/run/run-checks.ts";
 import { checkSelectedTenants } from "./attribution.ts";
-import type { StatusReport } from "./status.ts";
+import type { StatusReport } from "./health.ts";
 import { deriveStatus, selectShownStatus } from "./status.ts";
 
 /** The result of `diagnoseDeployment`. */

@@ -11,8 +11,8 @@ import { describeLostSite, isSilence, LOST_SITE_GUIDE } from "../doctor/assessme
 import type { PeerContact } from "../doctor/index.ts";
 import { isMuteFix } from "../fixes/mute.ts";
 import { isUndoFix } from "../fixes/undo.ts";
-import type { DeploymentStatus, Health } from "./status.ts";
-import { HEALTH_STATES, listTenantFaults, listUnavailableIc } from "./status.ts";
+import type { DeploymentStatus, Health } from "./health.ts";
+import { HEALTH_STATES, listTenantFaults, listUnavailableIc } from "./health.ts";
 
 /** An action that the operator should take. */
 export interface NextStep {

@@ -8,8 +8,8 @@ import { isAbsentDatabase } from "#deployment/state/database-dump";
 import { nameZone, UNNAMED_ZONE } from "#deployment/state/deployment-state";
 import type { Degradation } from "../doctor/index.ts";
 import type { PathCounts } from "../paths/summary.ts";
-import type { DeploymentStatus, Health, HealthState, TenantStatus, ZoneStatus } from "./status.ts";
-import { getWorstState, HEALTH_STATES, listTenantFaults, listUnavailableIc } from "./status.ts";
+import type { DeploymentStatus, Health, HealthState, TenantStatus, ZoneStatus } from "./health.ts";
+import { getWorstState, HEALTH_STATES, listTenantFaults, listUnavailableIc } from "./health.ts";
 
 /** The overall health of a deployment. */
 export interface DeploymentVerdict {

@@ -11,15 +11,10 @@ import { groupByCause } from "../doctor/index.ts";
 import type { PathGroup } from "../paths/paths.ts";
 import { listTenantNetworks } from "../reachability/index.ts";
 import { listSelectedPaths, omitOtherTenants, selectTransitStatuses } from "../status/attribution.ts";
+import type { DeploymentStatus, ZoneStatus } from "../status/health.ts";
+import { getShownState, HEALTH_STATES, listTenantFaults } from "../status/health.ts";
 import { listNextSteps } from "../status/next-steps.ts";
-import type { DeploymentStatus, ZoneStatus } from "../status/status.ts";
-import {
-  deriveStatus,
-  getShownState,
-  HEALTH_STATES,
-  listTenantFaults,
-  selectShownStatus,
-} from "../status/status.ts";
+import { deriveStatus, selectShownStatus } from "../status/status.ts";
 import { summarizeStatus } from "../status/verdict.ts";
 import { listCauses, listViolatedAssertions } from "./causes.ts";
 import { buildDestinations } from "./destinations.ts";

@@ -6,8 +6,8 @@ import { listFindingZones } from "../doctor/model/doctor-finding.ts";
 import { describeCause } from "../paths/descriptions.ts";
 import type { PathGroup } from "../paths/paths.ts";
 import { isBroken } from "../paths/paths.ts";
-import type { DeploymentStatus, Health } from "../status/status.ts";
-import { HEALTH_STATES, listTenantFaults, listUnavailableIc } from "../status/status.ts";
+import type { DeploymentStatus, Health } from "../status/health.ts";
+import { HEALTH_STATES, listTenantFaults, listUnavailableIc } from "../status/health.ts";
 import { listVerdictSubjects } from "../status/verdict.ts";
 import type { TopologyCause, ViolatedAssertion } from "./model.ts";
 

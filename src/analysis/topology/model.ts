@@ -6,8 +6,8 @@ import type { DoctorFinding } from "../doctor/index.ts";
 import type { RouteState, RuleResult } from "../explain/index.ts";
 import type { PathNetwork, PathVerdict } from "../paths/paths.ts";
 import type { TenantNetwork } from "../reachability/index.ts";
+import type { HealthState, StageResult, StatusReport } from "../status/health.ts";
 import type { NextStep } from "../status/next-steps.ts";
-import type { HealthState, StageResult, StatusReport } from "../status/status.ts";
 import type { DeploymentVerdict } from "../status/verdict.ts";
 
 /** The members that all elements of a `Topology` have. */

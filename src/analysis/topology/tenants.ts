@@ -7,9 +7,9 @@ import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { PathGroup, PathNetwork } from "../paths/paths.ts";
 import type { PathCounts } from "../paths/summary.ts";
 import { countByVerdict } from "../paths/summary.ts";
+import type { DeploymentStatus, TenantStatus } from "../status/health.ts";
+import { HEALTH_STATES } from "../status/health.ts";
 import { listNextSteps } from "../status/next-steps.ts";
-import type { DeploymentStatus, TenantStatus } from "../status/status.ts";
-import { HEALTH_STATES } from "../status/status.ts";
 import { summarizeTenants } from "../status/verdict.ts";
 import type { TopologyTenant } from "./model.ts";
 

@@ -1,6 +1,6 @@
 import { formatNameList } from "#core/util/summarize-names";
+import type { DeploymentStatus, ZoneStatus } from "../status/health.ts";
 import { listNextSteps } from "../status/next-steps.ts";
-import type { DeploymentStatus, ZoneStatus } from "../status/status.ts";
 import { listVerdictSubjects, summarizeStatus } from "../status/verdict.ts";
 import type { TopologyCause, TopologyZone, TransitDatapath } from "./model.ts";
 import { collectFaultFindings } from "./model.ts";

@@ -1,7 +1,7 @@
 /** Derives the states of the zones, components and databases from the results of a `HealthMonitor`. */
 
 import { assessServers, listDatabases } from "#analysis/doctor/facts/servers/databases";
-import type { ZoneStatus } from "#analysis/status/status";
+import type { ZoneStatus } from "#analysis/status/health";
 import type { ComponentLiveness } from "#core/connection/component-liveness";
 import { isPresumedWorking } from "#core/connection/component-liveness";
 import type { DatabaseLiveness } from "#core/connection/database-liveness";

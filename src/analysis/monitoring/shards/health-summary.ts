@@ -12,18 +12,14 @@ import type { PathCounts } from "#analysis/paths/summary";
 import { countAllPaths, countByVerdict } from "#analysis/paths/summary";
 import type { AssertionState } from "#analysis/reachability/index";
 import { attributeFindings } from "#analysis/status/attribution";
+import type { FaultOwner } from "#analysis/status/fault-owners";
+import { getFaultOwner } from "#analysis/status/fault-owners";
 import type { ListedTransitPort } from "#analysis/status/gateways";
 import { listGatewaysInSteps } from "#analysis/status/gateways";
-import type { FaultOwner, TenantStatus, ZoneStatus } from "#analysis/status/status";
-import {
-  deriveStatus,
-  getFaultOwner,
-  getShownState,
-  isDoubtful,
-  listTagZones,
-  listUsedZones,
-  SHOWN_STATES,
-} from "#analysis/status/status";
+import type { TenantStatus, ZoneStatus } from "#analysis/status/health";
+import { getShownState, isDoubtful, SHOWN_STATES } from "#analysis/status/health";
+import { deriveStatus } from "#analysis/status/status";
+import { listTagZones, listUsedZones } from "#analysis/status/tenant-states";
 import type { FaultId } from "#core/model/diagnostics/faults";
 import { joinKey, memoizeByIdentity } from "#core/model/index";
 import { groupByKeys, selectDistinct } from "#core/util/group-by";

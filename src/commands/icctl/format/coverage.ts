@@ -5,7 +5,7 @@ import { PATH_VERDICTS } from "#analysis/paths/paths";
 import type { LossCounts, PathCounts } from "#analysis/paths/summary";
 import type { AssertionCounts } from "#analysis/reachability/index";
 import { ASSERTION_STATES } from "#analysis/reachability/index";
-import type { DeploymentStatus, ZoneStatus } from "#analysis/status/status";
+import type { DeploymentStatus, ZoneStatus } from "#analysis/status/health";
 import type { ComponentLiveness } from "#core/connection/component-liveness";
 import { isOffline } from "#core/connection/component-liveness";
 import { formatCountedNoun } from "#core/util/counted-noun";

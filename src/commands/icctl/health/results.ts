@@ -5,7 +5,7 @@ import type { DoctorReport, MutedDiagnosis, MuteState } from "#analysis/doctor/i
 import { getFindingState, groupByCause } from "#analysis/doctor/index";
 import type { DeploymentDiagnosis } from "#analysis/status/diagnose-deployment";
 import { toDiagnosis } from "#analysis/status/diagnose-deployment";
-import type { StatusReport } from "#analysis/status/status";
+import type { StatusReport } from "#analysis/status/health";
 import { deriveStatus, selectShownStatus } from "#analysis/status/status";
 import { requireKnownNames } from "#core/util/known-names";
 import type { Severity } from "#core/util/severity";

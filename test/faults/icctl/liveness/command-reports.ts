@@ -1,6 +1,6 @@
 /** Runs the commands of the liveness table, and extracts the components that their messages name. */
 
-import { listUnavailableIc } from "#analysis/status/status";
+import { listUnavailableIc } from "#analysis/status/health";
 import type { ComponentLiveness } from "#core/connection/component-liveness";
 import type { ZoneLiveness } from "#deployment/liveness/liveness";
 import type { UnavailableDatabase } from "#deployment/state/deployment-state";

@@ -22,7 +22,7 @@ const ROOT = join(import.meta.dirname, "../../../..");
 /** Leaves the findings and the exit status intact, so only a judge of the states can catch it. */
 export const NO_ZONE_FAILS: Defect = {
   title: "a status in which no zone ever fails",
-  file: "src/analysis/status/status.ts",
+  file: "src/analysis/status/zone-states.ts",
   original: "    zone: zone.name,\n    ...health,",
   replacement: 'zone: zone.name, ...health, ...(health.state === "failed" && { state: "degraded" }),',
   caughtBy: "error-not-failed",

@@ -3,7 +3,7 @@ import type { DoctorFinding } from "#analysis/doctor/index";
 import { DOCTOR_CHECKS, getFindingState, groupByCause } from "#analysis/doctor/index";
 import { inspectDeployment } from "#analysis/doctor/run/run-checks";
 import type { PathSet } from "#analysis/paths/paths";
-import type { HealthState } from "#analysis/status/status";
+import type { HealthState } from "#analysis/status/health";
 import { deriveStatus } from "#analysis/status/status";
 import { summarizeStatus } from "#analysis/status/verdict";
 import { decideExitStatus, EXIT_STATUS } from "#commands/shared/output";

@@ -5,7 +5,7 @@ import { inspectDeployment } from "#analysis/doctor/run/run-checks";
 import type { LossGrade, PathNetwork, PathSet } from "#analysis/paths/paths";
 import { isBroken } from "#analysis/paths/paths";
 import { analyzeReachability, compareReachability } from "#analysis/reachability/index";
-import type { DeploymentStatus, HealthState } from "#analysis/status/status";
+import type { DeploymentStatus, HealthState } from "#analysis/status/health";
 import { deriveStatus } from "#analysis/status/status";
 import { memoizeByIdentity } from "#core/model/index";
 import { parseAddress, parsePrefix, prefixContains } from "#core/net/prefix";

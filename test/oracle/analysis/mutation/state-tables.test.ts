@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { HealthState } from "#analysis/status/status";
+import type { HealthState } from "#analysis/status/health";
 import { formatStateTables, listWorseCells } from "./state-tables.ts";
 
 /** Formats the tables of one mutation, which is healthy without a baseline. */

@@ -3,7 +3,8 @@
 import { expect, test } from "vitest";
 import { listFindingZones } from "#analysis/doctor/model/doctor-finding";
 import { diagnoseDeployment } from "#analysis/status/diagnose-deployment";
-import { computeStatus, getShownState } from "#analysis/status/status";
+import { getShownState } from "#analysis/status/health";
+import { computeStatus } from "#analysis/status/status";
 import type { TunnelCause } from "#core/model/gateways/tunnel-record";
 import { formatTunnelRecord, TUNNEL_RECORD_KEY } from "#core/model/gateways/tunnel-record";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";

@@ -5,7 +5,7 @@ import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { listZoneStates } from "#analysis/monitoring/reports/infrastructure";
 import { buildMonitorDiagnosis } from "#analysis/monitoring/reports/monitor-diagnosis";
 import { countByVerdict } from "#analysis/paths/summary";
-import { getShownState } from "#analysis/status/status";
+import { getShownState } from "#analysis/status/health";
 import { buildDoctorResults } from "#commands/icctl/health/results";
 import { buildDeployment } from "#test/harness/analysis/fixture-mutations";
 import { sampleCases } from "#test/harness/combinations";

@@ -7,7 +7,7 @@ import { IncrementalHealth } from "#analysis/monitoring/incremental-health";
 import type { LossRecords } from "#analysis/monitoring/losses/loss-records";
 import type { MonitorReport } from "#analysis/monitoring/reports/monitor-report";
 import { omitOtherTenants } from "#analysis/status/attribution";
-import { getShownState } from "#analysis/status/status";
+import { getShownState } from "#analysis/status/health";
 import { buildStatusResults } from "#commands/icctl/health/results";
 import { runSteps } from "#core/util/steps";
 import { createEmptyRowSource, DeploymentState } from "#deployment/state/deployment-state";

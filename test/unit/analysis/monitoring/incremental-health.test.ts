@@ -10,7 +10,8 @@ import { buildMonitorDiagnosis } from "#analysis/monitoring/reports/monitor-diag
 import type { MonitorReport } from "#analysis/monitoring/reports/monitor-report";
 import { buildMonitorTopology } from "#analysis/monitoring/reports/monitor-topology";
 import { WorkloadPause } from "#analysis/monitoring/workload-pause";
-import { computeStatus, getShownState } from "#analysis/status/status";
+import { getShownState } from "#analysis/status/health";
+import { computeStatus } from "#analysis/status/status";
 import type { ProbedServer } from "#core/connection/server-status";
 import { selectDomains } from "#deployment/scope/select-domains";
 import { DeploymentState } from "#deployment/state/deployment-state";

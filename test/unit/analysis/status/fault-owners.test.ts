@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { attributeFindings } from "#analysis/status/attribution";
-import { getFaultOwner } from "#analysis/status/status";
+import { getFaultOwner } from "#analysis/status/fault-owners";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 

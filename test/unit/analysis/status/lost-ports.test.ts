@@ -2,7 +2,7 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { buildMonitorDiagnosis } from "#analysis/monitoring/reports/monitor-diagnosis";
-import type { DeploymentStatus } from "#analysis/status/status";
+import type { DeploymentStatus } from "#analysis/status/health";
 import { computeStatus } from "#analysis/status/status";
 import { buildTopology } from "#analysis/topology/index";
 import { buildStatusResults } from "#commands/icctl/health/results";

@@ -2,8 +2,8 @@
 import { expect, test } from "vitest";
 import { muteFix } from "#analysis/fixes/mute";
 import { undoFix } from "#analysis/fixes/undo";
+import type { DeploymentStatus } from "#analysis/status/health";
 import { findServerHint, isShortCommand, listNextSteps, listRepairSteps } from "#analysis/status/next-steps";
-import type { DeploymentStatus } from "#analysis/status/status";
 import { ABSENT_REASON } from "#deployment/state/database-dump";
 import { HEALTHY, withIc, withTenants, withUnreadIc, withZones } from "./status-fixtures.ts";
 

@@ -1,5 +1,5 @@
 /** Builds variants of the status of a healthy deployment, for the functions that only summarize a status. */
-import type { DeploymentStatus, Health, TenantStatus, ZoneStatus } from "#analysis/status/status";
+import type { DeploymentStatus, Health, TenantStatus, ZoneStatus } from "#analysis/status/health";
 import { computeStatus } from "#analysis/status/status";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";

@@ -1,7 +1,7 @@
 // Tests the first line of `status`.
 import { expect, test } from "vitest";
-import type { DeploymentStatus } from "#analysis/status/status";
-import { getShownState, getWorstState } from "#analysis/status/status";
+import type { DeploymentStatus } from "#analysis/status/health";
+import { getShownState, getWorstState } from "#analysis/status/health";
 import {
   listVerdictSubjects,
   summarizeFaults,

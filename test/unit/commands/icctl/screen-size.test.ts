@@ -1,7 +1,7 @@
 // Tests that `status` and `doctor` fit on a screen if one cause affects many tenants, zones or gateways.
 import { expect, test } from "vitest";
 import type { DoctorFinding, DoctorReport } from "#analysis/doctor/index";
-import type { DeploymentStatus, Health, TenantStatus, ZoneStatus } from "#analysis/status/status";
+import type { DeploymentStatus, Health, TenantStatus, ZoneStatus } from "#analysis/status/health";
 import { computeStatus } from "#analysis/status/status";
 import { formatDiagnosis } from "#commands/icctl/subcommands/doctor/format";
 import { formatStatus } from "#commands/icctl/subcommands/status/format";

@@ -1,5 +1,5 @@
 import { Command } from "commander";
-import { listUsedZones } from "#analysis/status/status";
+import { listUsedZones } from "#analysis/status/tenant-states";
 import { hasDrainedGateways, listZones, ZONE_LIST_TABLES } from "#analysis/status/zones";
 import type { DeploymentOptions } from "#commands/icctl/databases/read-deployment";
 import { addDeploymentOptions, getSelectedNeed, openSource } from "#commands/icctl/databases/read-deployment";

@@ -3,9 +3,9 @@ import type { DoctorFinding, DoctorReport, MuteState, SkippedChecks } from "#ana
 import { findIdentityCode, getFindingState, isLossCode, listFixesWithTrace } from "#analysis/doctor/index";
 import { listFixEdits } from "#analysis/fixes/automatic-fixes";
 import type { BrokenPaths } from "#analysis/fixes/finding";
+import type { DeploymentStatus } from "#analysis/status/health";
+import { listUnavailableIc } from "#analysis/status/health";
 import { findServerHint, isShortCommand } from "#analysis/status/next-steps";
-import type { DeploymentStatus } from "#analysis/status/status";
-import { listUnavailableIc } from "#analysis/status/status";
 import { summarizeFaults } from "#analysis/status/verdict";
 import {
   describeAssertionCounts,

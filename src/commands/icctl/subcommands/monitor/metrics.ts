@@ -13,7 +13,7 @@ import {
 import type { LossGrade } from "#analysis/paths/paths";
 import { PATH_VERDICTS } from "#analysis/paths/paths";
 import { countAllPaths, countByGrade } from "#analysis/paths/summary";
-import { getShownState, HEALTH_STATES, SHOWN_STATES } from "#analysis/status/status";
+import { getShownState, HEALTH_STATES, SHOWN_STATES } from "#analysis/status/health";
 import { listObservedTunnels } from "#analysis/trace/index";
 import type { BoundedMetrics } from "#commands/shared/metrics/bounded-metrics";
 import { countByState } from "#commands/shared/metrics/bounded-metrics";

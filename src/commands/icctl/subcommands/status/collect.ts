@@ -2,7 +2,7 @@
 
 import type { DoctorReport } from "#analysis/doctor/index";
 import { DOCTOR_CHECKS } from "#analysis/doctor/index";
-import type { DeploymentStatus } from "#analysis/status/status";
+import type { DeploymentStatus } from "#analysis/status/health";
 import { summarizeStatus } from "#analysis/status/verdict";
 import { countRemainingRows } from "#commands/icctl/databases/unreadable-zones";
 import { getMuteFilePath, readMutes } from "#commands/icctl/files/mute-file";

@@ -1,6 +1,6 @@
 // The output of `status` about the liveness of each zone's processes.
 
-import type { ZoneStatus } from "#analysis/status/status";
+import type { ZoneStatus } from "#analysis/status/health";
 import { nameComponentState } from "#analysis/topology/component-state";
 import { nameController } from "#commands/icctl/format/coverage";
 import type { TerminalPalette } from "#commands/shared/colors";

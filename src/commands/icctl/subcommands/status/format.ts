@@ -1,3 +1,11 @@
+import type {
+  DeploymentStatus,
+  Health,
+  HealthState,
+  TenantStatus,
+  ZoneStatus,
+} from "#analysis/status/health";
+import { HEALTH_STATES, listTenantFaults, listUnavailableIc } from "#analysis/status/health";
 import {
   findServerHint,
   findZoneServerHint,
@@ -5,14 +13,6 @@ import {
   listIcHints,
   listRepairSteps,
 } from "#analysis/status/next-steps";
-import type {
-  DeploymentStatus,
-  Health,
-  HealthState,
-  TenantStatus,
-  ZoneStatus,
-} from "#analysis/status/status";
-import { HEALTH_STATES, listTenantFaults, listUnavailableIc } from "#analysis/status/status";
 import { summarizeFaults, summarizeStatus } from "#analysis/status/verdict";
 import { addCtlTarget } from "#commands/icctl/databases/ctl-target";
 import {

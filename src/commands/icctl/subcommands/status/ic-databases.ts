@@ -1,6 +1,6 @@
 // The lines of `status` about the servers of the IC databases.
 
-import type { IcStatus } from "#analysis/status/status";
+import type { IcStatus } from "#analysis/status/health";
 import { toPrintable } from "#core/util/printable";
 
 /**

@@ -1,6 +1,6 @@
 /** Takes faults through the monitor's metrics and the shipped rules, and compares the alerts with the states. */
 import { expect, test } from "vitest";
-import type { DeploymentStatus, TenantStatus } from "#analysis/status/status";
+import type { DeploymentStatus, TenantStatus } from "#analysis/status/health";
 import { computeStatus, deriveStatus } from "#analysis/status/status";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";

@@ -4,7 +4,7 @@ import { text as readText } from "node:stream/consumers";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { Shard } from "#analysis/monitoring/shards/shard";
 import type { GatewayList } from "#analysis/status/gateways";
-import type { DeploymentStatus } from "#analysis/status/status";
+import type { DeploymentStatus } from "#analysis/status/health";
 import type { Topology } from "#analysis/topology/index";
 import { HealthMonitor } from "#commands/icctl/health/health-monitor";
 import { createMonitorExporter } from "#commands/icctl/subcommands/monitor/metrics";
