@@ -65,7 +65,8 @@ export class HostGuide {
     for (const { groups: { heading, block = "", output } = {} } of this.text.matchAll(HEADING_OR_BLOCK)) {
       if (heading === undefined) steps.push(...parseSteps(block, output));
       else {
-        steps = [];
+        // One guide can repeat the heading of another, to link to it.
+        steps = this.#sections.get(heading) ?? [];
         this.#sections.set(heading, steps);
       }
     }

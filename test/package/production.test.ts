@@ -28,7 +28,10 @@ const DELETE_FILES = `${STOP_SERVERS}; rm /var/lib/ovn/ovn_ic_?b_db.db`;
 const DISCONNECTED = /\|OVN_\w+ has been disconnected for /;
 const RELAY_UNUSABLE = /\|no usable relay in |:6666: .*; not reading from this server/;
 
-const guide = new HostGuide(["docs/production.md", "docs/upgrades.md"], on);
+const guide = new HostGuide(
+  ["docs/production.md", "docs/recovery.md", "docs/certificates.md", "docs/upgrades.md"],
+  on,
+);
 const cleanUps: (() => unknown)[] = [];
 const pings = new Map<HostName, ContinuousPing>();
 const warnings = new Map<HostName, LoggedWarnings>();

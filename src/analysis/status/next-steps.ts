@@ -29,7 +29,7 @@ const MAX_COMMAND_LENGTH = 480;
 
 const UNREACHABLE_HINT = "check that the database servers are running";
 /** A server without its file starts empty, and OVN's controller then deletes its zone's transit switches. */
-const UNREACHABLE_IC_HINT = `${UNREACHABLE_HINT}. If the IC database files are lost, do not start the servers; follow "Restoring the IC databases" in docs/production.md`;
+const UNREACHABLE_IC_HINT = `${UNREACHABLE_HINT}. If the IC database files are lost, do not start the servers; follow "Restoring the IC databases" in docs/recovery.md`;
 
 /**
  * Returns the hint for database servers that may be down. Returns undefined if no error suggests that, for

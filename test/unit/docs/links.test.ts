@@ -62,6 +62,17 @@ test("the index lists every guide", () => {
   expect(guides.filter((name) => !index.includes(`](${name})`))).toEqual([]);
 });
 
+test.each([
+  "Replacing a failed server",
+  "Recovering from the loss of two servers",
+  "Restoring the IC databases",
+])('docs/production.md links to "%s", which released programs name in that file', (heading) => {
+  const anchor = heading.toLowerCase().replaceAll(" ", "-");
+  const page = join(ROOT, "docs/production.md");
+  expect(listAnchors(page)).toContain(anchor);
+  expect(readProse(page)).toContain(`](recovery.md#${anchor})`);
+});
+
 test("every section of a guide that a message or a help page names exists", () => {
   const sources = readdirSync(join(ROOT, "src"), { encoding: "utf8", recursive: true })
     .filter((path) => /\.(ts|md|mdoc)$/.test(path))

@@ -4,8 +4,9 @@ import { expect, it } from "vitest";
 
 const ROOT = join(import.meta.dirname, "../../..");
 
-it("each guarantee in SECURITY.md cites existing tests", () => {
-  const tables = readFileSync(join(ROOT, "SECURITY.md"), "utf8").match(/^\|.*\| Tests \|(\n\|.*)+/gm) ?? [];
+it("each guarantee of the threat model cites existing tests", () => {
+  const tables =
+    readFileSync(join(ROOT, "docs/threat-model.md"), "utf8").match(/^\|.*\| Tests \|(\n\|.*)+/gm) ?? [];
   const rows = tables.flatMap((table) => table.split("\n"));
   expect(rows.length).toBeGreaterThan(20);
   for (const row of rows.filter((line) => !/^[|-]+$|\| Tests \|$/.test(line))) {

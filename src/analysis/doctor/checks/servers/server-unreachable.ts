@@ -58,7 +58,7 @@ function clusterStatusFixes({ reading: { database } }: ConfiguredDatabase): Fix[
     placeholders: ["CONTROL_SOCKET"],
   };
   const condition =
-    'the server is running, compare the cluster IDs; if they differ, follow "Replacing a failed server" in docs/production.md';
+    'the server is running, compare the cluster IDs; if they differ, follow "Replacing a failed server" in docs/recovery.md';
   return [
     { ...fix, host: "a remaining server" },
     { ...fix, host: "the unreachable server", condition },
