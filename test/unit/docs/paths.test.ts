@@ -93,6 +93,12 @@ test.each(["src", "src/core", "packages"])("docs/architecture.md lists every dir
     if (entry.isDirectory()) expect(text).toContain(`${parent}/${entry.name}`);
 });
 
+test("docs/ovn-behavior.md names exactly the scripts in test/ovn-behavior", () => {
+  const named = readFileSync(join(ROOT, "docs/ovn-behavior.md"), "utf8").match(/[\w-]+\.sh(?=`)/g);
+  const scripts = readdirSync(join(ROOT, "test/ovn-behavior")).filter((name) => name.endsWith(".sh"));
+  expect(new Set(named)).toEqual(new Set(scripts));
+});
+
 test.each(["README.md", ...PAGES])("%s mentions only existing npm scripts", (page) => {
   const { scripts } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
   const names = readFileSync(join(ROOT, page), "utf8").match(/(?<=npm run )[\w:]+/g) ?? [];
