@@ -19,6 +19,7 @@ import { parseArgs } from "node:util";
 import type { CommandUnderTest } from "./ctl/measure.ts";
 import { measureCommands, measureUsage } from "./ctl/measure.ts";
 import { findUpstreamProgram } from "./ctl/scenarios.ts";
+import { printHead, printRow } from "./markdown.ts";
 import { DatabaseTemplate, stopAll } from "./sync/databases.ts";
 
 const COMMANDS = ["status", "status -v", "doctor", "route explain 10.0.0.9", "route list"];
@@ -54,12 +55,11 @@ function listSnapshotVariants(line: string, file: string): CommandUnderTest[] {
 
 async function printMeasurements(variants: readonly CommandUnderTest[]): Promise<void> {
   const times = measureCommands(variants, Number(values.runs));
+  printHead([""], ["wall ms", "MiB"]);
   for (const variant of variants) {
     const milliseconds = times.get(variant.name)?.median ?? Number.NaN;
     const { memory } = await measureUsage(variant);
-    console.log(
-      `${variant.name.padEnd(46)} ${milliseconds.toFixed(0).padStart(6)} ms ${memory.toFixed(0).padStart(5)} MiB`,
-    );
+    printRow(`\`${variant.name}\``, milliseconds.toFixed(0), memory.toFixed(0));
   }
 }
 

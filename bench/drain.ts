@@ -12,6 +12,7 @@ import { requireNetworking } from "#test/e2e/namespaces";
 import { runGatewayCommand, startRedundantGateways } from "../test/e2e/icctl/redundant-gateways.ts";
 import { useTemporaryDirectory } from "./failover/temporary-directory.ts";
 import { Traffic } from "./failover/traffic.ts";
+import { printHead, printRow } from "./markdown.ts";
 import { describeMachine } from "./sync/report.ts";
 
 const MAX_LOST_PACKETS = 10;
@@ -33,8 +34,7 @@ try {
   cleanUps.unshift(() => traffic.stop());
   await traffic.waitUntilSteady(STEADY_TRAFFIC_TIMEOUT_MS);
   console.log("Packets lost to and from the zone of the drained gateway.\n");
-  console.log("| cycle | drain: inbound | drain: outbound | undrain: inbound | undrain: outbound |");
-  console.log("| ---: | ---: | ---: | ---: | ---: |");
+  printHead(["cycle"], ["drain: inbound", "drain: outbound", "undrain: inbound", "undrain: outbound"]);
   const totals: number[] = [];
   for (let cycle = 1; cycle <= cycles; cycle++) {
     const cells = [cycle];
@@ -46,7 +46,7 @@ try {
       cells.push(inbound, outbound);
       totals.push(inbound + outbound);
     }
-    console.log(`| ${cells.join(" | ")} |`);
+    printRow(...cells);
   }
   const misses = totals.filter((lost) => lost > MAX_LOST_PACKETS).length;
   console.log(`\nLost per command: ${Math.min(...totals)} to ${Math.max(...totals)} packets.`);

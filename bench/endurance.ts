@@ -18,6 +18,7 @@ import { getSandboxRemotes } from "#test/harness/databases/names";
 import { SCHEMA_DIRECTORY } from "#test/harness/faults/controller-under-test";
 import { DaemonInstance } from "#test/harness/faults/daemon-instance";
 import { startZoneProxies } from "#test/harness/faults/zone-proxies";
+import { printHead, printRow } from "./markdown.ts";
 
 const readOption = (name: string, otherwise: number) =>
   Number(process.argv.find((word) => word.startsWith(`--${name}=`))?.split("=")[1] ?? otherwise);
@@ -84,9 +85,10 @@ async function connectRouter(): Promise<void> {
 async function measureIdleCost(): Promise<void> {
   const server = sandbox.processes.get("ic-sb");
   if (server === undefined) throw new Error("no server");
-  await sampleIdle("idle: active", "idle: standby");
+  printHead(["idle daemon"], ["% of a core"]);
+  await sampleIdle("active", "standby");
   await standby.pause();
-  await sampleIdle("idle: active", "idle: paused");
+  await sampleIdle("active, with a paused standby", "paused");
   await standby.resume();
   server.kill("SIGSTOP");
   await sampleIdle("IC-SB frozen: active", "IC-SB frozen: standby");
@@ -105,7 +107,7 @@ async function sampleIdle(ofActive: string, ofStandby: string): Promise<void> {
   const spent = [active, standby].map(({ child }, i) => readCpuTicks(child.pid) - (before[i] ?? 0));
   for (const [i, name] of [ofActive, ofStandby].entries()) {
     const percent = ((spent[i] ?? 0) / TICKS_PER_SECOND / SECONDS) * 100;
-    console.log(`${name.padEnd(40)} ${percent.toFixed(2)} % of a core over ${SECONDS} s`);
+    printRow(name, percent.toFixed(1));
   }
 }
 
@@ -117,6 +119,8 @@ async function measureChangeCost(): Promise<void> {
   const replica = await client.replica({ Logical_Router: {}, Logical_Router_Static_Route: {} }).synced();
   const router = [...replica.table("Logical_Router")][0]?._uuid ?? "";
   const began = performance.now();
+  console.log();
+  printHead([], ["changes", "wall s", "active: MiB", "standby: MiB"]);
   for (let done = 0, i = 0; done < CHANGES; i++) {
     const route = (n: number) => `172.${16 + (i % 8)}.${n >> 8}.${n & 255}/32`;
     const add = replica.transaction();
@@ -134,7 +138,7 @@ async function measureChangeCost(): Promise<void> {
     const before = done;
     done += 2 * BATCH_SIZE;
     for (const mark of [10_000, 100_000, 300_000, 1_000_000])
-      if (before < mark && done >= mark) await printProgress(done, began);
+      if (before < mark && done >= mark) printProgress(done, began);
   }
   await client.close();
   sandbox.processes.get("az1/northd")?.kill("SIGCONT");
@@ -151,10 +155,11 @@ async function measureUptimeCost(): Promise<void> {
   const controller = new DaemonInstance(zoneProxies.remotes, sandbox.dir);
   try {
     await controller.active;
-    const print = (hour: number) =>
-      console.log(`${String(hour).padStart(7)} h: RSS ${(readRss(controller.pid) / 1024).toFixed(0)} MiB`);
+    console.log();
+    printHead([], ["simulated hours", "MiB"]);
+    const print = (hour: number) => printRow(hour, formatRss(controller.pid));
     for (let hour = 0; hour < HOURS; hour++) {
-      if (hour % 4 === 0) print(hour);
+      if (hour % 8 === 0) print(hour);
       for (let cut = 0; cut < CUTS_PER_HOUR; cut++) {
         for (let i = 0; i < PROBES_PER_HOUR / CUTS_PER_HOUR; i++)
           await Promise.all(proxies.map((proxy) => proxy.probe()));
@@ -185,12 +190,9 @@ async function waitForAdvertisement(prefix: string, isPresent: boolean): Promise
   if (reply.includes("error")) throw new Error(reply);
 }
 
-async function printProgress(done: number, began: number): Promise<void> {
+function printProgress(done: number, began: number): void {
   const seconds = (performance.now() - began) / 1000;
-  const sizes = [active, standby].map(({ child }) => `${(readRss(child.pid) / 1024).toFixed(0)} MiB`);
-  console.log(
-    `${String(done).padStart(9)} changes, ${seconds.toFixed(0)} s: RSS ${sizes.join(", standby ")}`,
-  );
+  printRow(done, seconds.toFixed(0), ...[active, standby].map(({ child }) => formatRss(child.pid)));
 }
 
 /** CPU time of a process, in clock ticks (proc(5), /proc/PID/stat, fields 14 and 15). */
@@ -200,7 +202,8 @@ function readCpuTicks(pid = 0): number {
   return Number(fields[11]) + Number(fields[12]);
 }
 
-/** Returns the resident memory of a process in KiB. */
-function readRss(pid = 0): number {
-  return Number(/^VmRSS:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, "latin1"))?.[1]);
+/** Formats the resident memory of a process in MiB. */
+function formatRss(pid = 0): string {
+  const kibibytes = Number(/^VmRSS:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, "latin1"))?.[1]);
+  return (kibibytes / 1024).toFixed(0);
 }

@@ -18,6 +18,7 @@ import type { FailoverCase } from "./failover/cases.ts";
 import { CASES } from "./failover/cases.ts";
 import { Deployment } from "./failover/deployment.ts";
 import { useTemporaryDirectory } from "./failover/temporary-directory.ts";
+import { printHead, printRow } from "./markdown.ts";
 import { describeMachine, summarizeValues } from "./sync/report.ts";
 import { programAt } from "./upstream.ts";
 
@@ -134,11 +135,11 @@ try {
   const deployments = new Map<string, Deployment>();
   for (const { name, command } of controllers)
     deployments.set(name, await Deployment.start(command, sid.schemas, (task) => cleanUps.unshift(task)));
-  const header = ["case", ...deployments.keys(), `${SUBJECT} / ${BASELINE}`];
-  const rows = [header, header.map((_, column) => (column === 0 ? "---" : "---:"))];
+  const rows: string[][] = [];
   for (const fault of cases) rows.push(await measureCase(fault, deployments));
   console.log(`Longest outage in either direction, in seconds: median (range) of ${runs} run(s).\n`);
-  for (const row of rows) console.log(`| ${row.join(" | ")} |`);
+  printHead(["case"], [...deployments.keys(), `${SUBJECT} / ${BASELINE}`]);
+  for (const row of rows) printRow(...row);
   console.log(`\nControllers: ${versions.join("; ")}.`);
   console.log(`All deployments: ${dataPlane.join("; ")}; schemas of OVN 26.03; BFD at 100 ms × 3.`);
   console.log(`Machine: ${describeMachine()}.`);

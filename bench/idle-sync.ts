@@ -11,6 +11,7 @@ import { parseArgs } from "node:util";
 import { ROOT } from "#test/harness/programs/built-programs";
 import { formatUsageCells, listUsageColumns, measureMedianUsage } from "./ctl/measure.ts";
 import { parseCount } from "./ctl/options.ts";
+import { printHead, printRow } from "./markdown.ts";
 import { remoteOptions } from "./sync/controller-process.ts";
 import { DatabaseTemplate, stopAll } from "./sync/databases.ts";
 import type { Dataset } from "./sync/dataset.ts";
@@ -45,14 +46,11 @@ async function measureIdleSync(dataset: Dataset): Promise<string[]> {
   }
 }
 
-const printRow = (cells: readonly string[]) => console.log(`| ${cells.join(" | ")} |`);
-const columns = ["routes", ...listUsageColumns(checkouts.length > 1)];
-printRow(["zone", ...columns]);
-printRow(["---", ...columns.map(() => "--:")]);
+printHead(["zone"], ["routes", ...listUsageColumns(checkouts.length > 1)]);
 for (const routes of sizes) {
   const learning = { ...createRouteScenario(routes).dataset, remoteBindings: true };
   const advertising = { ...learning, routes: 0, ownRoutes: Math.round(routes / learning.attached) };
-  printRow(["advertises", String(routes), ...(await measureIdleSync(advertising))]);
-  printRow(["learns", String(routes), ...(await measureIdleSync(learning))]);
+  printRow("advertises", routes, ...(await measureIdleSync(advertising)));
+  printRow("learns", routes, ...(await measureIdleSync(learning)));
 }
 console.log(`\n${describeMachine()}`);

@@ -20,12 +20,13 @@ import { measureChurn } from "./large-zone/churn.ts";
 import type { Build, Subcommand } from "./large-zone/commands.ts";
 import { defineCommands } from "./large-zone/commands.ts";
 import { measureControllers } from "./large-zone/controllers.ts";
-import { formatCostRows, formatHead, formatRow, measureCost, measureSeries } from "./large-zone/cost.ts";
+import { formatCostHead, formatCostRows, measureCost, measureSeries } from "./large-zone/cost.ts";
 import { LargeZone } from "./large-zone/deployment.ts";
 import { NbCluster } from "./large-zone/elections.ts";
 import { KUBE_SHAPE } from "./large-zone/kube-shape.ts";
 import { PROVIDER_SHAPE } from "./large-zone/provider-shape.ts";
 import { TENANTS_SHAPE } from "./large-zone/tenants-shape.ts";
+import { printRow } from "./markdown.ts";
 import { findNativeVariants, nodeVariant, variantFromPath } from "./sync/controller-process.ts";
 import { NODE_VARIANT_NAME } from "./sync/variant-names.ts";
 import { findUpstreamDirectories } from "./upstream.ts";
@@ -82,7 +83,7 @@ if (values.against !== undefined)
 
 async function reportCommands(zone: LargeZone): Promise<void> {
   console.log(
-    `\nThe commands run on Node.js. \`monitor\` is measured until its first analysis is complete.\n\n${formatHead()}`,
+    `\nThe commands run on Node.js. \`monitor\` is measured until its first analysis is complete.\n\n${formatCostHead()}`,
   );
   for (const command of commands) {
     const measure = (build: Build) => measureCost(zone, () => command.run(build, zone.environment));
@@ -97,7 +98,7 @@ async function reportChurn(zone: LargeZone): Promise<void> {
 In the next table, \`monitor\` is already running, and one port of az1 is replaced every second for ${churnSeconds} s.
 \`ovn-northd\` is suspended, and the benchmark writes the port bindings.
 
-${formatHead()}`);
+${formatCostHead()}`);
   const measure = (build: Build) => measureChurn(zone, build, churn, churnSeconds);
   console.log(formatCostRows("`monitor`", await measureSeries(builds, runs, measure)));
 }
@@ -107,13 +108,13 @@ async function reportElections(zone: LargeZone): Promise<void> {
 In the next table, az1's NB is an otherwise idle cluster of three members with the default election timer of one second.
 *Elections* is the increase of the Raft term during all runs.
 
-${formatHead(["Runs", "Failed runs", "Elections"])}`);
+${formatCostHead(["Runs", "Failed runs", "Elections"])}`);
   const cluster = await NbCluster.start(zone);
   try {
     for (const command of electionCommands)
       for (const build of values["elections-against"] ? builds : builds.slice(0, 1)) {
         const { failedRuns, elections } = await cluster.countElections(command, build, electionRuns);
-        console.log(formatRow([`\`${command.label}\``, build.name, electionRuns, failedRuns, elections]));
+        printRow(`\`${command.label}\``, build.name, electionRuns, failedRuns, elections);
       }
   } finally {
     await cluster.stop();
@@ -130,7 +131,7 @@ async function reportControllers(zone: LargeZone): Promise<void> {
 A controller starts in az1, which has already converged. The wall time ends when NB has a new transit switch, and the other values
 end when the controller is idle. \`ovn-northd\` is not running, and the IC databases have the schemas of ${upstream.name}.
 
-${formatHead()}`);
+${formatCostHead()}`);
   console.log(formatCostRows("Controller", await measureControllers(zone, variants, upstream, runs)));
 }
 

@@ -18,6 +18,7 @@ import { ROOT } from "#test/harness/programs/built-programs";
 import type { WanLink } from "#test/harness/wan/wide-area-network";
 import { DistantDeployment } from "../test/harness/icctl/distant-deployment.ts";
 import { exitWithError, selectEntries } from "./ctl/options.ts";
+import { printHead, printRow } from "./markdown.ts";
 import { describeMachine } from "./sync/report.ts";
 
 const COMMAND_TIMEOUT_MS = 600_000;
@@ -134,14 +135,14 @@ try {
   network.setLatency(roundTripMs);
   for (const link of network.links) link.bytesPerSecond = rate * BYTES_PER_KBIT;
   const headings = builds.flatMap(([build]) => COLUMNS.map((column) => `${build}: ${column}`));
-  console.log(`| at ${roundTripMs} ms | ${headings.join(" | ")} |\n|---|${"--:|".repeat(headings.length)}`);
+  printHead([`at ${roundTripMs} ms`], headings);
   for (const [, scenario] of scenarios) {
     const cells = [`\`${scenario.line}\`${scenario.note === undefined ? "" : `, ${scenario.note}`}`];
     for (const [build, directory] of builds) {
       const hasProgram = build !== "ovn" || scenario.line.startsWith("ovn-ic-nbctl");
       cells.push(...(hasProgram ? await measureCells(scenario, directory) : COLUMNS.map(() => "")));
     }
-    console.log(`| ${cells.join(" | ")} |`);
+    printRow(...cells);
   }
   console.log(`\nMachine: ${describeMachine()}; load average ${loadavg()[0]?.toFixed(1)}.`);
 } finally {

@@ -13,8 +13,8 @@ import { parseArgs } from "node:util";
 import { parseCount, selectEntries } from "./ctl/options.ts";
 import type { Build } from "./large-zone/commands.ts";
 import { readUsage, withMonitor } from "./large-zone/commands.ts";
-import { formatRow } from "./large-zone/cost.ts";
 import { waitUntilIdle } from "./large-zone/deployment.ts";
+import { printHead, printRow } from "./markdown.ts";
 import { MonitoredDeployment } from "./monitor-changes/deployment.ts";
 import { SCENARIOS } from "./monitor-changes/scenarios.ts";
 import { describeMachine } from "./sync/report.ts";
@@ -57,23 +57,23 @@ function waitForMonitors(pids: readonly number[]): Promise<void> {
   );
 }
 
-function printRow(label: string, cells: readonly number[], digits = 2): void {
+function printValues(label: string, cells: readonly number[], digits = 2): void {
   const [own = 0, baseline] = cells;
   const ratio = baseline === undefined ? [] : [(own / baseline).toFixed(2)];
-  console.log(formatRow([label, ...cells.map((cell) => cell.toFixed(digits)), ...ratio]));
+  printRow(label, ...cells.map((cell) => cell.toFixed(digits)), ...ratio);
 }
 
 async function printTable(deployment: MonitoredDeployment, pids: readonly number[]): Promise<void> {
   const columns = [...builds.map(({ name }) => name), ...(builds.length > 1 ? ["Ratio"] : [])];
-  console.log(`${formatRow([`${tenants} tenants`, ...columns])}\n|---|${"--:|".repeat(columns.length)}`);
+  printHead([`${tenants} tenants`], columns);
   await delay(COLLECTION_DELAY_MS);
   await waitForMonitors(pids);
-  printRow(
+  printValues(
     "Start (s)",
     pids.map((pid) => readUsage(pid).cpuSeconds),
   );
   const idle = await measureCpuTime(pids, () => delay(IDLE_SAMPLE_MS));
-  printRow(`Idle for ${IDLE_SAMPLE_MS / 1000} s (s)`, idle);
+  printValues(`Idle for ${IDLE_SAMPLE_MS / 1000} s (s)`, idle);
   for (const { label, apply } of scenarios.flatMap((scenario) => scenario(deployment))) {
     const startedAt = performance.now();
     const seconds = await measureCpuTime(pids, async () => {
@@ -82,12 +82,12 @@ async function printTable(deployment: MonitoredDeployment, pids: readonly number
       await waitForMonitors(pids);
     });
     const idleSamples = (performance.now() - startedAt) / IDLE_SAMPLE_MS;
-    printRow(
+    printValues(
       `${label} (s)`,
       seconds.map((total, i) => Math.max(total - idleSamples * (idle[i] ?? 0), 0)),
     );
   }
-  printRow(
+  printValues(
     "Peak memory (MiB)",
     pids.map((pid) => readUsage(pid).memory),
     0,

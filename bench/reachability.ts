@@ -12,6 +12,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { formatUsageCells, listUsageColumns, measureMedianUsage } from "./ctl/measure.ts";
+import { printHead, printRow } from "./markdown.ts";
 import { ShapeDeployment } from "./reachability/deployment.ts";
 import type { Shape } from "./reachability/shapes.ts";
 import { SHAPES } from "./reachability/shapes.ts";
@@ -34,7 +35,7 @@ const checkouts = values.against === undefined ? [root] : [root, values.against]
 /** The CPU seconds at the previous size, by the label of the row. */
 const previousSeconds = new Map<string, number>();
 
-async function printRow(label: string, size: number, deployment: ShapeDeployment): Promise<void> {
+async function measureRow(label: string, size: number, deployment: ShapeDeployment): Promise<void> {
   if (values.snapshots !== undefined)
     deployment.saveSnapshot(join(values.snapshots, `${label.replace(/\W+/g, "-")}-${size}.snap`));
   const variants = checkouts.map((checkout) => ({
@@ -47,17 +48,17 @@ async function printRow(label: string, size: number, deployment: ShapeDeployment
   previousSeconds.set(label, cpuSeconds);
   const paths = /^Paths between zones: ([^;.]*)/m.exec(stdout)?.[1] ?? "";
   const cells = [...formatUsageCells(usages), Number.isFinite(growth) ? growth.toFixed(2) : ""];
-  console.log(`| ${label} | ${size} | ${cells.join(" | ")} | ${paths} |`);
+  printRow(label, paths, size, ...cells);
 }
 
 async function measureShape(name: string, shape: Shape, size: number, directory: string): Promise<void> {
   const deployment = new ShapeDeployment(join(root, "bin/ovn-icctl"), directory, shape);
   try {
     deployment.populate(size);
-    await printRow(name, size, deployment);
+    await measureRow(name, size, deployment);
     if (values["no-outage"]) return;
     deployment.causeOutage(size);
-    await printRow(`${name}, ${shape.outage.name}`, size, deployment);
+    await measureRow(`${name}, ${shape.outage.name}`, size, deployment);
   } finally {
     deployment.stop();
   }
@@ -72,7 +73,7 @@ const shapes = values.only.split(",").map((name) => {
 if (values.snapshots !== undefined) mkdirSync(values.snapshots, { recursive: true });
 
 const columns = ["size", ...listUsageColumns(values.against !== undefined), "growth"];
-console.log(`| shape | ${columns.join(" | ")} | paths |\n|---|${"--:|".repeat(columns.length)}---|`);
+printHead(["shape", "paths"], columns);
 const directory = mkdtempSync(join(tmpdir(), "ov-bench-"));
 try {
   for (const { name, shape } of shapes)

@@ -22,6 +22,7 @@ import { formatShellExports, startSandbox } from "#sandbox/index";
 import type { CommandUnderTest } from "./ctl/measure.ts";
 import { formatUsageCells, listUsageColumns, measureMedianUsage } from "./ctl/measure.ts";
 import { parseCount, selectEntries } from "./ctl/options.ts";
+import { printHead, printRow } from "./markdown.ts";
 import { describeMachine } from "./sync/report.ts";
 import { connectToProviders, populateTenants, ZONES } from "./tenants/deployment.ts";
 
@@ -92,10 +93,8 @@ async function measureCells(sandbox: Sandbox, line: string): Promise<string[]> {
 }
 
 async function printTable(sandbox: Sandbox, tenants: number): Promise<void> {
-  const columns = listUsageColumns(values.against !== undefined);
-  console.log(`| ${tenants} tenants | ${columns.join(" | ")} |\n|---|${"--:|".repeat(columns.length)}`);
-  for (const line of commands)
-    console.log(`| \`${line}\` | ${(await measureCells(sandbox, line)).join(" | ")} |`);
+  printHead([`${tenants} tenants`], listUsageColumns(values.against !== undefined));
+  for (const line of commands) printRow(`\`${line}\``, ...(await measureCells(sandbox, line)));
   console.log(`\nMachine: ${describeMachine()}; load average ${loadavg()[0]?.toFixed(1)}.\n`);
 }
 

@@ -14,6 +14,7 @@ import { availableParallelism, loadavg, tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Browser, Page } from "playwright-core";
 import { openTopology, startBrowser } from "../test/harness/web/browser.ts";
+import { printHead, printRow } from "./markdown.ts";
 import { DatabaseTemplate, stopAll } from "./sync/databases.ts";
 
 // The path is relative to dist/run, because the benchmark is bundled into that directory before it runs.
@@ -33,7 +34,7 @@ try {
   try {
     const visits: PageTimings[] = [];
     for (let run = 0; run < RUNS; run++) visits.push(await measurePage(browser));
-    console.log(`${"".padEnd(34)}elapsed        CPU  (ms, median of ${RUNS})`);
+    printHead([`median of ${RUNS}`], ["wall ms", "CPU ms"]);
     for (const name of Object.keys(visits[0] ?? {})) {
       const median = (which: keyof Timing) => {
         const times = visits
@@ -41,7 +42,7 @@ try {
           .sort((left, right) => left - right);
         return times[times.length >> 1]?.toFixed(0) ?? "";
       };
-      console.log(`${name.padEnd(34)}${median("elapsed").padStart(7)}${median("cpu").padStart(11)}`);
+      printRow(name, median("elapsed"), median("cpu"));
     }
   } finally {
     await browser.close();

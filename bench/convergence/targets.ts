@@ -1,5 +1,6 @@
 /** Formats measured ratios as a Markdown table, next to their targets. */
 
+import { formatHead, formatRow } from "../markdown.ts";
 import { summarizeValues } from "../sync/report.ts";
 import type { Sample } from "../sync/session.ts";
 
@@ -34,9 +35,8 @@ export function formatTargets(targets: readonly Target[]): string {
       [...cells, formatRatio(ratio), `≤ ${formatRatio(maxRatio)}`, ratio <= maxRatio ? "met" : "missed"],
     ];
   });
-  const head = ["scenario", "metric", "this build", "reference", "ratio", "target", "result"];
-  const rule = ["---", "---", "--:", "--:", "--:", "--:", "---"];
-  return [head, rule, ...rows].map((cells) => `| ${cells.join(" | ")} |`).join("\n");
+  const head = formatHead(["scenario", "metric"], ["this build", "reference", "ratio", "target", "result"]);
+  return [head, ...rows.map(formatRow)].join("\n");
 }
 
 function findMedian(samples: readonly Sample[], metric: string): Sample | undefined {

@@ -6,13 +6,13 @@ import type { CleanUp } from "#test/e2e/zones";
 import { PingWatcher } from "#test/harness/ping/ping-watcher";
 import type { OvnRelease } from "#test/harness/programs/ovn-releases";
 import { ensureOvnRoot } from "#test/harness/programs/ovn-releases";
+import { printRow } from "../markdown.ts";
 
-const DRAINS = 20;
 const CUTS_PER_DIRECTION = 8;
 const MAX_DETECTION_MS = 3000;
 
 /** Counts the alarms during drains and a failover, and times the detection of cuts. Returns false on a miss. */
-export async function measureAlarms(release: OvnRelease, cleanUp: CleanUp): Promise<boolean> {
+export async function measureAlarms(drains: number, release: OvnRelease, cleanUp: CleanUp): Promise<boolean> {
   await requireNetworking();
   const options = { ovnRoot: ensureOvnRoot(release) };
   const { sandbox, underlay, gw1a, gw1b, gw2 } = await startRedundantGateways(cleanUp, options);
@@ -30,14 +30,17 @@ export async function measureAlarms(release: OvnRelease, cleanUp: CleanUp): Prom
     Object.values(watchers).reduce((sum, { log }) => sum + log.split(text).length - 1, 0);
 
   await waitForActive("gw1a");
-  for (let i = 0; i < DRAINS; i++) {
+  for (let i = 0; i < drains; i++) {
     await runGatewayCommand(sandbox, "drain");
     await waitForActive("gw1b");
     await runGatewayCommand(sandbox, "undrain");
     await waitForActive("gw1a");
   }
   const falseAlarms = countLogged("is down");
-  console.log(`${DRAINS} drains and undrains: ${falseAlarms} down, ${countLogged("is unknown")} unknown`);
+  printRow(
+    `Alarms in ${drains} drains and undrains`,
+    `${falseAlarms} down, ${countLogged("is unknown")} unknown`,
+  );
 
   let slowest = 0;
   await underlay.run(
@@ -61,16 +64,19 @@ export async function measureAlarms(release: OvnRelease, cleanUp: CleanUp): Prom
     }
     times.sort((left, right) => left - right);
     slowest = Math.max(slowest, times.at(-1) ?? 0);
-    console.log(`${direction} dropped: down in /metrics after ${times.join(", ")} ms`);
+    printRow(
+      `Time to detect dropped ${direction}, in ${times.length} cuts`,
+      `${times[0]}–${times.at(-1)} ms`,
+    );
   }
 
   await waitForActive("gw1a");
   const logged = watchers.gw2.log.length;
   await gw1a.kill();
   await waitForActive("gw1b");
-  console.log(`After a power failure of gw1a, gw2 logged:\n${watchers.gw2.log.slice(logged)}`);
+  console.error(`After a power failure of gw1a, gw2 logged:\n${watchers.gw2.log.slice(logged)}`);
   const hasFailoverAlarm =
     watchers.gw1b.log.includes("is down") || countLogged("gw1b in zone az1 is down") > 0;
-  console.log(`Alarm for the tunnel between gw1b and gw2: ${hasFailoverAlarm ? "yes" : "no"}`);
+  printRow("Alarm for the standby gateway during a failover", hasFailoverAlarm ? "yes" : "no");
   return falseAlarms === 0 && !hasFailoverAlarm && slowest <= MAX_DETECTION_MS;
 }

@@ -10,10 +10,10 @@ import { PacketOracle } from "#test/harness/packets/packet-oracle";
 import { transitCommands } from "#test/harness/packets/topology";
 import { PingWatcher } from "#test/harness/ping/ping-watcher";
 import type { OvnRelease } from "#test/harness/programs/ovn-releases";
+import { printRow } from "../markdown.ts";
 
 const ZONES = Array.from({ length: 50 }, (_, i) => i + 10);
 const SWITCHES = Array.from({ length: 9 }, (_, i) => i + 1);
-const SAMPLE_SECONDS = 30;
 const SCRAPE_INTERVAL_SECONDS = 5;
 const MAX_CPU_PERCENT = 5;
 /** The offset of the inner frame, after Ethernet, IPv4, UDP, and Geneve with OVN's option. */
@@ -21,7 +21,11 @@ const INNER_OFFSET = 58;
 const ETHERNET_HEADER_BYTES = 14;
 
 /** Measures the CPU use of a watcher with working and with cut tunnels. Returns false on a miss. */
-export async function measureCpu(release: OvnRelease, cleanUp: CleanUp): Promise<boolean> {
+export async function measureCpu(
+  sampleSeconds: number,
+  release: OvnRelease,
+  cleanUp: CleanUp,
+): Promise<boolean> {
   const oracle = await PacketOracle.start(release, ["az1"]);
   cleanUp(() => oracle.stop());
   const { sandbox } = oracle.lab;
@@ -51,16 +55,16 @@ export async function measureCpu(release: OvnRelease, cleanUp: CleanUp): Promise
   await watcher.waitForStates("probing");
   await sandbox.run("ovn-ic-sbctl", joinCtlCommands(...ZONES.flatMap(listZoneCommands)));
   await waitForAll("up");
-  console.log(`${ZONES.length} new zones: ${watcher.log.split("is down").length - 1} down`);
+  printRow(`Alarms when ${ZONES.length} zones join`, `${watcher.log.split("is down").length - 1} down`);
 
-  const results = [await sampleCpu(watcher, "all up")];
+  const results = [await sampleCpu(watcher, sampleSeconds, "all up")];
   const changeSb = (i: number) => sandbox.run("ovn-nbctl", ["ls-add", `ls${i}`], "az1");
-  results.push(await sampleCpu(watcher, "all up, one SB change per second", changeSb));
+  results.push(await sampleCpu(watcher, sampleSeconds, "all up, one SB change per second", changeSb));
   isCut = true;
   const start = performance.now();
   await waitForAll("down");
-  console.log(`all tunnels cut: down after ${Math.round(performance.now() - start)} ms`);
-  results.push(await sampleCpu(watcher, "all down"));
+  printRow("Time to detect that all tunnels are cut", `${Math.round(performance.now() - start)} ms`);
+  results.push(await sampleCpu(watcher, sampleSeconds, "all down"));
   return results.every((percent) => percent <= MAX_CPU_PERCENT);
 }
 
@@ -78,6 +82,7 @@ function listZoneCommands(n: number): string[] {
 
 async function sampleCpu(
   watcher: PingWatcher,
+  sampleSeconds: number,
   title: string,
   eachSecond?: (i: number) => Promise<unknown>,
 ): Promise<number> {
@@ -89,12 +94,12 @@ async function sampleCpu(
       .slice(11, 15)
       .reduce((sum, field) => sum + Number(field), 0);
   const [sent, ticks, start] = [await watcher.countProbes("sent"), readTicks(), performance.now()];
-  for (let i = 0; i < SAMPLE_SECONDS; i++)
+  for (let i = 0; i < sampleSeconds; i++)
     await Promise.all([delay(1000), eachSecond?.(i), i % SCRAPE_INTERVAL_SECONDS === 0 && watcher.scrape()]);
   const seconds = (performance.now() - start) / 1000;
   const percent = (readTicks() - ticks) / seconds;
   const rate = ((await watcher.countProbes("sent")) - sent) / seconds;
-  console.log(`${title}: ${percent.toFixed(1)} % of a core, ${rate.toFixed(0)} probes per second`);
+  printRow(`CPU use, ${title}`, `${percent.toFixed(1)}% of a core, ${rate.toFixed(0)} probes/s`);
   return percent;
 }
 

@@ -1,5 +1,6 @@
 /** The cost of a program for its own host and for the servers of az1. */
 import type { Usage } from "../ctl/measure.ts";
+import { formatHead, formatRow } from "../markdown.ts";
 import { summarizeValues } from "../sync/report.ts";
 import { ResponsivenessProbe } from "../sync/responsiveness.ts";
 import type { LargeZone } from "./deployment.ts";
@@ -55,13 +56,9 @@ export async function measureSeries<T extends { readonly name: string }>(
   return series.map(({ build, costs }) => ({ build: build.name, costs }));
 }
 
-export function formatRow(cells: readonly (string | number)[]): string {
-  return `| ${cells.join(" | ")} |`;
-}
-
 /** Formats the head of a table whose rows start with a program and a build. */
-export function formatHead(columns: readonly string[] = COLUMNS): string {
-  return `${formatRow(["", "Build", ...columns])}\n|---|---|${"--:|".repeat(columns.length)}`;
+export function formatCostHead(columns: readonly string[] = COLUMNS): string {
+  return formatHead(["", "Build"], columns);
 }
 
 /** Formats the medians of each build, followed by the ratios of the first build to the last. */

@@ -1,6 +1,7 @@
 /** The programs that RESULTS.md compares, and the format of its tables. */
 import { join } from "node:path";
 import { ROOT } from "#test/harness/programs/built-programs";
+import { formatHead, formatRow } from "../markdown.ts";
 import { nodeVariant, variantFromPath } from "../sync/controller-process.ts";
 import type { MetricRow, MetricSummary } from "../sync/report.ts";
 import { summarize } from "../sync/report.ts";
@@ -40,9 +41,8 @@ export async function measureInTurn<T>(
 }
 
 export function formatComparison(rows: readonly MetricRow[]): string {
-  const head = ["", "Samples", "OVN", "Node.js", "Executable", "Node.js / OVN", "Executable / OVN"];
-  const rule = head.map((_, column) => (column === 0 ? "---" : "--:"));
-  return [head, rule, ...rows.map(formatCells)].map((cells) => `| ${cells.join(" | ")} |`).join("\n");
+  const columns = ["Samples", "OVN", "Node.js", "Executable", "Node.js / OVN", "Executable / OVN"];
+  return [formatHead([""], columns), ...rows.map(formatCells).map(formatRow)].join("\n");
 }
 
 function formatCells({ metric, unit, cells: [upstream, nodejs, native] }: MetricRow): string[] {

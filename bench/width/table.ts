@@ -1,5 +1,5 @@
 /** Formats the results of the `width` benchmark. */
-import { formatRow } from "../large-zone/cost.ts";
+import { formatHead, formatRow } from "../markdown.ts";
 import type { Cost } from "./cases.ts";
 
 /** The cost of a row, or null if its program failed. */
@@ -59,6 +59,6 @@ export function formatTable(
       ...(isComparison ? comparison : []),
     ]);
   });
-  const header = [formatRow(["Command", "Stage", ...columns]), `|---|---|${"--:|".repeat(columns.length)}`];
-  return [...header, ...lines].join("\n");
+  const header = formatHead(["Command", "Stage"], columns);
+  return [header, ...lines].join("\n");
 }
