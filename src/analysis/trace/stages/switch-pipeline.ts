@@ -75,7 +75,13 @@ import {
   checkVirtualPort,
   reportUnsupported,
 } from "./unsupported-settings.ts";
-import { checkBridgeMapping, checkPhysicalCrossing, checkTransitUplink, findUplinkPort } from "./uplinks.ts";
+import {
+  checkBridgeMapping,
+  checkPhysicalCrossing,
+  checkPhysicalHost,
+  checkTransitUplink,
+  findUplinkPort,
+} from "./uplinks.ts";
 import { crossTransitSwitch } from "./zone-crossing.ts";
 
 /** Processes a packet that enters a switch through `port` and is addressed to `nexthop`. */
@@ -219,7 +225,9 @@ function deliverToNetwork(
   if (receiver?._uuid === from._uuid) return endTrace(reportOwnNexthop(before, ls, nexthop));
   const host = receiver?.type === "" ? receiver : undefined;
   const isForwarder = host !== undefined && !isSameAddress(nexthop, packet.destination);
-  const claimed = receiver === undefined ? before : checkVirtualPort(before, receiver);
+  const isPhysical = neighbor === undefined ? !hasVmPort(view, ls) : receiver === undefined;
+  const sent = isPhysical ? checkPhysicalHost(before, ls) : before;
+  const claimed = receiver === undefined ? sent : checkVirtualPort(sent, receiver);
   const trace = isForwarder ? checkForwardingHost(claimed, ls, host, isPlausible) : claimed;
   // ovn-trace(8) cannot deliver a packet to a host that has no port.
   const filtered = selectHostPorts(

@@ -7,9 +7,10 @@ import { hasBridgeMapping, listLocalnetPorts, listSwitchPorts } from "#core/mode
 import { ALWAYS_TUNNEL_OPTION, NETWORK_NAME_OPTION } from "#core/schema/keys/index";
 import type { LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import type { Chassis } from "#core/schema/sb";
+import { createSwitchPortFault } from "#deployment/ports/port-faults";
 import { recordChassisSettings } from "../state/chassis-dependencies.ts";
 import type { TraceState } from "../state/trace-state.ts";
-import { addObstacle, updateTrace } from "../state/trace-state.ts";
+import { addFaults, addObstacle, updateTrace } from "../state/trace-state.ts";
 import { reportUnsupported } from "./unsupported-settings.ts";
 
 /**
@@ -43,6 +44,20 @@ export function checkBridgeMapping(
   });
 }
 
+/** Checks a packet for a host that has no port, and that can therefore only be on the switch's physical network. */
+export function checkPhysicalHost(trace: TraceState, ls: LogicalSwitch): TraceState {
+  const uplink = findUplinkPort(trace.zone.view, ls);
+  return uplink === undefined ? trace : checkUplinksEnabled(trace, [uplink]);
+}
+
+/** Reports a packet that needs one of the localnet ports, if all of them are disabled. */
+function checkUplinksEnabled(trace: TraceState, ports: readonly LogicalSwitchPort[]): TraceState {
+  const [first] = ports;
+  if (first === undefined || ports.some(({ enabled }) => enabled !== false)) return trace;
+  // ovn-trace(8) does not send such a packet through the localnet port.
+  return addFaults(updateTrace(trace, { openSegment: null }), createSwitchPortFault(trace.zone, first));
+}
+
 /**
  * Checks a packet that a switch sends to another chassis. A chassis that is connected to the switch's physical
  * network uses that network instead of a tunnel, so the receiver must be connected too (observed in 23.03.1).
@@ -65,7 +80,11 @@ export function checkPhysicalCrossing(
   recordChassisSettings(trace, "localnet");
   if (sender._uuid === receiver._uuid) return trace;
   if (!isConnected(sender)) return isRequired ? checkBridgeMapping(trace, first) : trace;
-  const checked = isConnected(receiver) ? trace : checkBridgeMapping(trace, first, receiver);
+  const sent = checkUplinksEnabled(
+    trace,
+    ports.filter((port) => hasBridgeMapping(sender, port)),
+  );
+  const checked = isConnected(receiver) ? sent : checkBridgeMapping(sent, first, receiver);
   return updateTrace(checked, { chassis: receiver });
 }
 

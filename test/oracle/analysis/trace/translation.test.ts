@@ -623,4 +623,15 @@ describe.each(selectReleases("23.03.1", "sid"))("OVN %s", (release) => {
     await oracle.change(["az1 lsp-set-options localnet1 network_name=other"]);
     expect(await send("tcp")).toEqual([undefined, "unreachable", "no-bridge-mapping"]);
   });
+
+  it("a disabled localnet port loses the packets between the chassis of its switch", async () => {
+    await oracle.deploy(twoZoneDeployment([...UPLINK, ...localnetCommands(1)], [createHost(1, 9, 2)]));
+    const send = async () =>
+      (await compareDeployedFlows(oracle, [{ from: "vm2-1", to: "10.1.9.10", protocol: "icmp" }])).flatMap(
+        ({ packets, trace }) => [packets.works, trace.verdict, ...new Set(listCauses(trace, true))],
+      );
+    expect(await send()).toEqual([true, "reachable"]);
+    await oracle.change(["az1 lsp-set-enabled localnet1 disabled"]);
+    expect(await send()).toEqual([false, "unreachable", "port-disabled"]);
+  });
 });

@@ -23,9 +23,9 @@ function createLayout(denied = UPLINK): Layout {
 
 const toState = ({ fixture }: Layout) => new DeploymentState(fixture.dumps);
 
-function listVerdicts(layout: Layout): string[] {
+function listVerdicts(layout: Layout, network = UPLINK): string[] {
   return analyzeReachability(toState(layout))
-    .groups.filter(({ destinations }) => destinations.some(({ prefix }) => prefix === UPLINK))
+    .groups.filter(({ destinations }) => destinations.some(({ prefix }) => prefix === network))
     .map(({ verdict }) => verdict);
 }
 
@@ -83,6 +83,20 @@ test.each<[string, (layout: Layout) => unknown, string]>([
   const layout = createLayout();
   change(layout);
   expect(listVerdicts(layout)).toEqual([verdict]);
+});
+
+test.each([
+  [UPLINK, false, "broken"],
+  [UPLINK, true, "reachable"],
+  ["198.51.100.0/24", false, "broken"],
+  ["198.51.100.0/24", true, "broken"],
+])("%s, behind a disabled localnet port of a switch with a VM: %s, is %s", (prefix, hasVm, verdict) => {
+  const layout = createLayout().route("az1/lr1", prefix, VIA_AZ2);
+  if (prefix !== UPLINK) layout.route("az2/lr2", prefix, "203.0.113.1");
+  if (hasVm) layout.port("az2/up", { name: "vm9", addresses: ["0a:00:00:00:09:09 203.0.113.9"] });
+  expect(listVerdicts(layout, prefix)).toEqual(["reachable"]);
+  layout.fixture.set("az2.nb", "Logical_Switch_Port", "up-ln", { enabled: false });
+  expect(listVerdicts(layout, prefix)).toEqual([verdict]);
 });
 
 test("a static route through a port that has lost its transit switch has a broken path", () => {

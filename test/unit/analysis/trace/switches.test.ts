@@ -30,6 +30,8 @@ import {
 } from "./scenarios.ts";
 
 const physical = (n: 1 | 2) => addSwitchPorts(n, `ls${n}`, LOCALNET_PORT);
+const DISABLED_PORT = { ...LOCALNET_PORT, enabled: false };
+const DISABLED_UPLINK = addSwitchPorts(2, "ls2", DISABLED_PORT);
 const map = (n: 1 | 2, chassis: string, network: string) =>
   configureChassis(n, chassis, { "ovn-bridge-mappings": `first:br0,${network}:br1` });
 const ALWAYS_TUNNEL = (n: 1 | 2) => setZoneOptions(n, { always_tunnel: "true" });
@@ -100,6 +102,27 @@ testTraces([
   [
     "a VM whose chassis has the sender's physical network",
     [physical(2), moveVm(2), setSb(2, "Encap", "hv2", { type: "vxlan" })],
+    "vm1 vm2",
+    "ok",
+  ],
+  ["a disabled localnet port between two chassis", [DISABLED_UPLINK, moveVm(2)], "vm1 vm2", "port-disabled"],
+  ["a disabled localnet port and a VM on the gateway", [DISABLED_UPLINK], "vm1 vm2", "ok"],
+  [
+    "a disabled localnet port and always_tunnel",
+    [DISABLED_UPLINK, moveVm(2), ALWAYS_TUNNEL(2)],
+    "vm1 vm2",
+    "ok",
+  ],
+  [
+    "a disabled localnet port for another physical network",
+    [
+      addSwitchPorts(2, "ls2", LOCALNET_PORT, {
+        ...DISABLED_PORT,
+        name: "spare",
+        options: { network_name: "other" },
+      }),
+      moveVm(2),
+    ],
     "vm1 vm2",
     "ok",
   ],
