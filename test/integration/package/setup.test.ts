@@ -10,8 +10,9 @@ const SCRIPTS: Record<string, string> = JSON.parse(readFileSync(join(ROOT, "pack
 
 function makeCheckout(): string {
   const directory = createTempDirectory();
+  const filter = (path: string) => basename(path) !== "node_modules";
   for (const path of ["package.json", "package-lock.json", "bin", "scripts"])
-    cpSync(join(ROOT, path), join(directory, path), { recursive: true });
+    cpSync(join(ROOT, path), join(directory, path), { recursive: true, filter });
   return directory;
 }
 
