@@ -24,7 +24,7 @@ export interface Dataset {
   readonly portsPerZone: number;
   /** The number of switch ports and port bindings unrelated to interconnection. */
   readonly unrelated: number;
-  /** Whether SB already has bindings for the remote ports, and the local ports request the keys that they have. */
+  /** Whether SB already has bindings for the remote ports. */
   readonly remoteBindings: boolean;
   /** Whether a real ovn-northd runs. If so, SB starts without datapaths and port bindings. */
   readonly northd?: boolean;
@@ -228,7 +228,7 @@ function* routerRows(dataset: Dataset, n: number): Generator<RowInsert> {
   const database = "nb";
   const port = { name: `ts${n}-lr`, type: "router", addresses: ["router"] };
   // Without ovn-northd, the binding keeps its key, and `sync` would wait for the one that it has chosen.
-  const key = dataset.remoteBindings ? { "requested-tnl-key": "1" } : {};
+  const key = dataset.northd ? {} : { "requested-tnl-key": "1" };
   const options = { "router-port": `lr${n}-ts`, ...key };
   yield { database, table: "Logical_Switch_Port", uuid: makeUuid("lsp", n), row: { ...port, options } };
   const transit = { name: `lr${n}-ts`, mac: mac(0x1000000 + n), networks: transitNetworks(dataset) };
