@@ -8,20 +8,29 @@
  */
 
 import { once } from "node:events";
+import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from "node:http";
 import type { Server, Socket } from "node:net";
 import { createServer, isIP } from "node:net";
 import { hostname } from "node:os";
-import type { HttpRequest } from "./http-request.ts";
-import { findHeaderEnd, isAllowedHost, MAX_HEADER_BYTES, parseHttpRequest } from "./http-request.ts";
+import type { Duplex } from "node:stream";
+import { acceptOneRequest } from "./http-connection.ts";
 import { DaemonError } from "./startup.ts";
 import { strerror } from "./unixctl-client.ts";
+
+/** A GET or HEAD request for an allowed host. */
+export interface HttpRequest {
+  /** Request path, without the query. */
+  readonly path: string;
+  readonly query: URLSearchParams;
+  readonly headers: IncomingHttpHeaders;
+}
 
 export interface HttpResponse {
   readonly status: number;
   readonly type: string;
   readonly body: string | Buffer;
-  /** Additional header lines. */
-  readonly headers?: readonly string[];
+  /** Additional header fields. */
+  readonly headers?: Readonly<Record<string, string>>;
 }
 
 /** The request handlers, keyed by path. */
@@ -35,9 +44,9 @@ export interface HttpServerOptions {
   readonly allowedHosts?: readonly string[];
   /**
    * Handles requests for paths that have no registered handler. Returns null if it takes ownership of the
-   * connection.
+   * response, and then enforces its own limits until the response closes.
    */
-  readonly fallback?: (request: HttpRequest, socket: Socket) => HttpResponse | null;
+  readonly fallback?: (request: HttpRequest, response: ServerResponse) => HttpResponse | null;
 }
 
 /** Maximum lifetime of a connection. */
@@ -49,18 +58,7 @@ const CONNECTION_TIMEOUT_MS = 5000;
  */
 const MAX_CONNECTIONS = 1024;
 
-const STATUS_TEXTS: Readonly<Record<number, string>> = {
-  200: "OK",
-  400: "Bad Request",
-  401: "Unauthorized",
-  403: "Forbidden",
-  404: "Not Found",
-  405: "Method Not Allowed",
-  421: "Misdirected Request",
-  431: "Request Header Fields Too Large",
-  500: "Internal Server Error",
-  503: "Service Unavailable",
-};
+const HOST_PATTERN = /^(?:\[([0-9a-f:.]+)\]|([a-z0-9._-]+))(?::\d{1,5})?$/;
 
 export interface HttpServer {
   /** Listening address, such as `127.0.0.1:9476`. */
@@ -80,21 +78,43 @@ export async function listenHttp(
   options: HttpServerOptions,
 ): Promise<HttpServer> {
   const { host, port } = parseAddress(where);
-  const known = new Set([hostname(), ...(options.allowedHosts ?? [])].map((name) => name.toLowerCase()));
-  const connections = new Set<Socket>();
-  // `allowHalfOpen` lets the server reply after the client has sent a FIN. The low `highWaterMark` lets
-  // `stopReading` apply backpressure immediately.
-  const server = createServer({ allowHalfOpen: true, highWaterMark: 1 });
-  server.on("connection", (socket) => {
-    connections.add(socket);
-    socket.once("close", () => connections.delete(socket));
-    serveConnection(socket, async (request) => {
-      const reply = await routeRequest(request, routes, known, options, socket);
-      if (reply === null) connections.delete(socket);
-      return reply;
+  const known = new Set(
+    ["localhost", hostname(), ...(options.allowedHosts ?? [])].map((name) => name.toLowerCase()),
+  );
+  /** The timeout of each connection that the fallback handler has not taken over, oldest first. */
+  const connections = new Map<Socket, NodeJS.Timeout>();
+  const track = (socket: Socket) => {
+    if (socket.destroyed) return;
+    const timer = setTimeout(() => socket.destroy(), CONNECTION_TIMEOUT_MS);
+    connections.set(socket, timer);
+    const [oldest] = connections.keys();
+    if (oldest !== undefined && connections.size > MAX_CONNECTIONS) release(oldest.destroy());
+  };
+  const release = (socket: Socket) => {
+    clearTimeout(connections.get(socket));
+    connections.delete(socket);
+  };
+  const sockets = new WeakMap<Duplex, Socket>();
+  const http = (await import("node:http")).createServer(async (request, response) => {
+    const reply = await routeRequest(request, response, routes, known, options);
+    if (reply !== null) return sendResponse(response, reply);
+    const socket = sockets.get(request.socket);
+    if (socket === undefined) return;
+    release(socket);
+    // A client can keep the connection open after the handler has finished its response.
+    response.once("close", () => track(socket));
+  });
+  // The HTTP server does not listen itself, because in Bun it would not report a connection that sends nothing.
+  // The half-open options let it reply after the client has sent a FIN. The low `highWaterMark` lets
+  // `acceptOneRequest` apply backpressure immediately.
+  Object.assign(http, { httpAllowHalfOpen: true });
+  const server = createServer({ allowHalfOpen: true, highWaterMark: 1 }, (socket) => {
+    track(socket);
+    socket.once("close", () => release(socket));
+    acceptOneRequest(socket, (stream) => {
+      sockets.set(stream, socket);
+      http.emit("connection", stream);
     });
-    const [oldest] = connections;
-    if (connections.size > MAX_CONNECTIONS) oldest?.destroy();
   });
   try {
     await once(server.listen({ host, port }), "listening");
@@ -106,7 +126,7 @@ export async function listenHttp(
     address: formatListenAddress(server),
     close: () => {
       server.close();
-      for (const socket of connections) socket.destroy();
+      for (const socket of connections.keys()) socket.destroy();
     },
   };
 }
@@ -130,91 +150,27 @@ export function isLoopback(where: string): boolean {
 }
 
 /** Sends a response and ends the connection. */
-export function sendResponse(
-  socket: Socket,
-  method: string,
-  { status, type, body, headers = [] }: HttpResponse,
-): void {
-  if (socket.destroyed) return;
-  const bytes = typeof body === "string" ? Buffer.from(body) : body;
-  socket.cork();
-  socket.write(formatResponseHead(status, type, [`Content-Length: ${bytes.length}`, ...headers]));
-  socket.end(method === "HEAD" ? "" : bytes);
-  socket.uncork();
+export function sendResponse(response: ServerResponse, { status, type, body, headers }: HttpResponse): void {
+  if (response.destroyed || response.headersSent) return;
+  writeResponseHead(response, status, type, { "Content-Length": `${Buffer.byteLength(body)}`, ...headers });
+  response.end(body);
 }
 
-/** Formats the status line and headers of an HTTP response, including the terminating blank line. */
-export function formatResponseHead(status: number, type: string, headers: readonly string[]): string {
-  return [
-    `HTTP/1.1 ${status} ${STATUS_TEXTS[status] ?? ""}`,
-    `Content-Type: ${type}`,
+/** Starts a response. Without a `Content-Length` in `headers`, its body ends when the connection closes. */
+export function writeResponseHead(
+  response: ServerResponse,
+  status: number,
+  type: string,
+  headers: HttpResponse["headers"] = {},
+): void {
+  response.removeHeader("Transfer-Encoding");
+  response.writeHead(status, {
+    "Content-Type": type,
     ...headers,
-    "Cache-Control: no-store",
-    "X-Content-Type-Options: nosniff",
-    "Connection: close",
-    `Date: ${new Date().toUTCString()}`,
-    "\r\n",
-  ].join("\r\n");
-}
-
-/** Reads one request and sends the response. `handle` returns null if it has taken over the connection. */
-function serveConnection(
-  socket: Socket,
-  handle: (request: HttpRequest) => Promise<HttpResponse | null>,
-): void {
-  const timer = setTimeout(() => socket.destroy(), CONNECTION_TIMEOUT_MS);
-  let head: Buffer | null = Buffer.alloc(0);
-  let surplus = 0;
-  const received = (text: string) => {
-    let request: HttpRequest;
-    try {
-      request = parseHttpRequest(text);
-    } catch (error) {
-      return sendResponse(
-        socket,
-        "",
-        textResponse(400, `${error instanceof Error ? error.message : String(error)}\n`),
-      );
-    }
-    void handle(request).then((answer) => {
-      if (answer === null) clearTimeout(timer);
-      else sendResponse(socket, request.method, answer);
-    });
-  };
-  socket.on("data", (chunk) => {
-    if (head === null) {
-      // Read and discard a small request body, so that the client can finish sending. If the body is larger,
-      // the server stops reading and the connection eventually times out.
-      surplus += chunk.length;
-      if (surplus > MAX_HEADER_BYTES) stopReading(socket);
-      return;
-    }
-    head = Buffer.concat([head, chunk.subarray(0, MAX_HEADER_BYTES - head.length)]);
-    const end = findHeaderEnd(head);
-    if (end === -1 && head.length < MAX_HEADER_BYTES) return;
-    const text = end === -1 ? null : head.toString("latin1", 0, end);
-    surplus = chunk.length;
-    head = null;
-    if (surplus > MAX_HEADER_BYTES) stopReading(socket);
-    if (text === null)
-      sendResponse(socket, "", textResponse(431, `request headers exceed ${MAX_HEADER_BYTES} bytes\n`));
-    else received(text);
+    "Cache-Control": "no-store",
+    "X-Content-Type-Options": "nosniff",
+    Connection: "close",
   });
-  // An incomplete request gets no response.
-  socket.once("end", () => {
-    if (head !== null) socket.destroy();
-  });
-  socket.on("error", () => socket.destroy());
-  socket.once("close", () => clearTimeout(timer));
-}
-
-/**
- * Stops reading from a socket. Pausing alone is not enough, because a paused stream still reads another 64
- * KiB unless its buffer has reached the high-water mark. This function must be called from a "data" handler.
- */
-function stopReading(socket: Socket): void {
-  socket.pause();
-  socket.unshift(Buffer.alloc(1));
 }
 
 export function textResponse(status: number, body: string): HttpResponse {
@@ -222,22 +178,31 @@ export function textResponse(status: number, body: string): HttpResponse {
 }
 
 async function routeRequest(
-  request: HttpRequest,
+  { method, url = "", httpVersion, headers, headersDistinct }: IncomingMessage,
+  response: ServerResponse,
   routes: HttpRoutes,
   names: ReadonlySet<string>,
   { fallback }: HttpServerOptions,
-  socket: Socket,
 ): Promise<HttpResponse | null> {
-  const { method, path, host } = request;
-  if (!isAllowedHost(host, names)) {
+  if (!url.startsWith("/"))
+    return textResponse(400, "invalid request line: expected METHOD /PATH HTTP/1.1\n");
+  // Only HTTP/1.0 can omit the header. Bun does not check that.
+  const [hostHeader = httpVersion === "1.0" ? "localhost" : "", ...repeated] = headersDistinct["host"] ?? [];
+  const [, bracketed, plain] = HOST_PATTERN.exec(hostHeader.toLowerCase()) ?? [];
+  const host = bracketed ?? plain?.replace(/\.$/, "");
+  if (host === undefined || repeated.length > 0) return textResponse(400, "invalid Host header\n");
+  // Rejecting unknown names protects against DNS rebinding.
+  if (isIP(host) === 0 && !names.has(host)) {
     return textResponse(
       421,
       `host "${host}" is not allowed: use the server's IP address, or start the server with --metrics-host=${host}\n`,
     );
   }
   if (method !== "GET" && method !== "HEAD") return textResponse(405, "only GET and HEAD are supported\n");
+  const [path = ""] = url.split("?", 1);
   const reply = Object.hasOwn(routes, path) ? routes[path] : undefined;
-  if (reply === undefined && fallback !== undefined) return fallback(request, socket);
+  if (reply === undefined && fallback !== undefined)
+    return fallback({ path, query: new URLSearchParams(url.slice(path.length)), headers }, response);
   if (reply === undefined) return textResponse(404, `${Object.keys(routes).join("\n")}\n`);
   try {
     return await reply();

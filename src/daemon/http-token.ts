@@ -4,8 +4,7 @@
  */
 
 import { createHash, timingSafeEqual } from "node:crypto";
-import type { HttpRequest } from "./http-request.ts";
-import type { HttpResponse } from "./http-server.ts";
+import type { HttpRequest, HttpResponse } from "./http-server.ts";
 import { textResponse } from "./http-server.ts";
 
 export class HttpTokenAuth {
@@ -16,9 +15,8 @@ export class HttpTokenAuth {
   }
 
   /** Returns a 401 response, or null if the request is authenticated. */
-  checkRequest({ fields }: Pick<HttpRequest, "fields">): HttpResponse | null {
-    const [, scheme = "", value = ""] =
-      /^(basic|bearer) +(\S+)$/i.exec(fields.get("authorization") ?? "") ?? [];
+  checkRequest({ headers }: Pick<HttpRequest, "headers">): HttpResponse | null {
+    const [, scheme = "", value = ""] = /^(basic|bearer) +(\S+)$/i.exec(headers.authorization ?? "") ?? [];
     const presented = scheme.toLowerCase() === "basic" ? parseBasicPassword(value) : value;
     // Compare fixed-length digests so that timing reveals nothing about the token.
     if (timingSafeEqual(sha256(presented), this.#digest)) return null;
@@ -28,7 +26,7 @@ export class HttpTokenAuth {
         "authentication required: send the token as the password or as `Authorization: Bearer TOKEN`\n" +
           "the token is in the file that --http-token-file or the start of the server's log names\n",
       ),
-      headers: ['WWW-Authenticate: Basic realm="ovn-ic", charset="UTF-8"'],
+      headers: { "WWW-Authenticate": 'Basic realm="ovn-ic", charset="UTF-8"' },
     };
   }
 }

@@ -6,7 +6,7 @@ import type { Socket } from "node:net";
 import { connect } from "node:net";
 import { hostname } from "node:os";
 import { expect, onTestFinished, test } from "vitest";
-import { MAX_HEADER_BYTES } from "#daemon/http-request";
+import { MAX_HEADER_BYTES } from "#daemon/http-connection";
 import { startSandbox } from "#sandbox/index";
 import { programCommand } from "#test/harness/programs/built-programs";
 import { DetachedDaemon, OVN_IC_COMMAND, runProgram } from "#test/harness/programs/ic-daemon";
@@ -73,6 +73,15 @@ test("the metrics server answers only the first request on a connection", async 
   later.socket.write(request("/healthz"));
   await later.closed;
   expect(later.statuses).toEqual([200]);
+});
+
+test("the metrics server answers a client that has closed its side of the connection", async () => {
+  const { port } = await start();
+  const client = new RawHttpClient(port);
+  client.socket.end(request("/metrics"));
+  await client.closed;
+  expect(client.statuses).toEqual([200]);
+  expect(client.received).toContain("process_cpu_seconds_total");
 });
 
 test("the metrics server drops a client that stays connected after its response, and still answers probes", async () => {

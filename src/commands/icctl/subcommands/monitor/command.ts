@@ -84,7 +84,7 @@ async function serve(
     exporter,
     metricsListen,
     metricsHost,
-    (request, socket) => access.checkRequest(request) ?? webUi.handleRequest(request, socket),
+    (request, response) => access.checkRequest(request) ?? webUi.handleRequest(request, response),
   );
   log(`metrics at http://${server.address}/metrics`);
   access.announce(server.address, log);

@@ -2,7 +2,7 @@
  * Serves the results that `status --from URL` and `doctor --from URL` print, and the web UI's search for VM ports.
  * See json-schema/monitor.json.
  */
-import type { Socket } from "node:net";
+import type { ServerResponse } from "node:http";
 import { setTimeout as delay } from "node:timers/promises";
 import type { MonitorReport } from "#analysis/monitoring/index";
 import { buildMonitorDiagnosis, FindingOnsets, LOSS_RETENTION_MS } from "#analysis/monitoring/index";
@@ -14,8 +14,7 @@ import { formatError } from "#commands/shared/hints";
 import { CommandError } from "#commands/shared/index";
 import { formatJsonOutput, toJsonDocument } from "#commands/shared/json-output";
 import { ProblemError } from "#core/util/problem";
-import type { HttpRequest } from "#daemon/http-request";
-import type { HttpResponse } from "#daemon/http-server";
+import type { HttpRequest, HttpResponse } from "#daemon/http-server";
 import { sendResponse, textResponse } from "#daemon/http-server";
 
 export const RESULT_PATHS = { status: "/api/v1/status", doctor: "/api/v1/doctor", vms: "/api/v1/vms" };
@@ -38,12 +37,12 @@ export class ResultsApi {
   }
 
   /** Responds to one request at a time, and then pauses for as long, so that clients cannot starve the analysis. */
-  enqueue(request: HttpRequest, socket: Socket): void {
+  enqueue(request: HttpRequest, response: ServerResponse): void {
     this.#queue = this.#queue.then(async () => {
       if (this.#rejectUnlessCurrent() === null) await this.#monitor.waitForEvaluation();
-      if (socket.destroyed) return;
+      if (response.destroyed) return;
       const startedAt = performance.now();
-      sendResponse(socket, request.method, this.#rejectUnlessCurrent() ?? this.#respond(request));
+      sendResponse(response, this.#rejectUnlessCurrent() ?? this.#respond(request));
       await delay(Math.min(performance.now() - startedAt, MAX_PAUSE_MS), undefined, { ref: false });
     });
   }
@@ -66,20 +65,19 @@ export class ResultsApi {
   }
 
   #buildResults({ path, query }: HttpRequest): object {
-    const parameters = new URLSearchParams(query);
     if (path === RESULT_PATHS.vms) {
-      const name = parameters.get("name");
+      const name = query.get("name");
       if (!name) throw new CommandError("missing query parameter: name");
       return findVmPorts(this.#monitor.report.deployment, name);
     }
-    const selector = parameters.has("switch") ? { switches: parameters.getAll("switch") } : null;
+    const selector = query.has("switch") ? { switches: query.getAll("switch") } : null;
     const diagnosis = buildMonitorDiagnosis(this.#onsets.addTimes(this.#monitor.report), selector);
-    const zones = parameters.getAll("zone");
+    const zones = query.getAll("zone");
     if (path === RESULT_PATHS.status) {
       const { status, findings } = buildStatusResults(diagnosis, zones);
       return { status: toJsonDocument("status", status), findings };
     }
-    const { status, doctor } = buildDoctorResults(diagnosis, zones, parameters.get("verbose") === "true");
+    const { status, doctor } = buildDoctorResults(diagnosis, zones, query.get("verbose") === "true");
     return { status: toJsonDocument("status", status), doctor: toJsonDocument("doctor", doctor) };
   }
 

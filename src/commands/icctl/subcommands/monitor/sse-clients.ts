@@ -1,8 +1,8 @@
 // The clients of the server-sent event stream (see the HTML Standard). Writing to a client never blocks.
 // Unread data is buffered, and a client is disconnected if its buffer exceeds a limit.
 
-import type { Socket } from "node:net";
-import { formatResponseHead } from "#daemon/http-server";
+import type { ServerResponse } from "node:http";
+import { writeResponseHead } from "#daemon/http-server";
 
 const MAX_CLIENTS = 256;
 /** Limit on unread data per client. */
@@ -24,7 +24,7 @@ export interface SseEvent {
 }
 
 export class SseClients {
-  readonly #listeners = new Set<Socket>();
+  readonly #listeners = new Set<ServerResponse>();
   readonly #timer: NodeJS.Timeout;
 
   /** @param createHeartbeat returns the event that shows a client that the server is still working */
@@ -41,12 +41,13 @@ export class SseClients {
   }
 
   /** @param missed the events that the client missed. They are sent first. */
-  add(listener: Socket, missed: readonly SseEvent[]): void {
+  add(listener: ServerResponse, missed: readonly SseEvent[]): void {
     this.#listeners.add(listener);
     listener.once("close", () => this.#listeners.delete(listener));
-    listener.write(
-      `${formatResponseHead(200, "text/event-stream", [])}retry: 2000\n\n${missed.map(formatSseEvent).join("")}`,
-    );
+    writeResponseHead(listener, 200, "text/event-stream");
+    // A response to HEAD has no body that would send the headers.
+    listener.flushHeaders();
+    listener.write(`retry: 2000\n\n${missed.map(formatSseEvent).join("")}`);
   }
 
   broadcast(event: SseEvent): void {

@@ -6,8 +6,7 @@ import { loadGeneratedToken, recordAddress } from "#commands/icctl/health/monito
 import { readTokenFile } from "#commands/icctl/health/token-file";
 import { CommandError, writeEscaped } from "#commands/shared/index";
 import { describeErrno } from "#core/util/system-error";
-import type { HttpRequest } from "#daemon/http-request";
-import type { HttpResponse } from "#daemon/http-server";
+import type { HttpRequest, HttpResponse } from "#daemon/http-server";
 import { isLoopback, textResponse } from "#daemon/http-server";
 import { HttpTokenAuth } from "#daemon/http-token";
 

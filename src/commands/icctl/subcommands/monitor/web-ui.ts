@@ -1,6 +1,6 @@
 /** Serves the web UI from the results of a `HealthMonitor`. The topology is built only while a client needs it. */
 
-import type { Socket } from "node:net";
+import type { ServerResponse } from "node:http";
 import type { MonitorReport } from "#analysis/monitoring/index";
 import { buildMonitorTopology } from "#analysis/monitoring/index";
 import type { Topology } from "#analysis/topology/index";
@@ -9,8 +9,7 @@ import { renderHtml } from "#commands/icctl/format/topology-html";
 import type { HealthMonitor } from "#commands/icctl/health/health-monitor";
 import { formatError } from "#commands/shared/hints";
 import { formatJsonOutput } from "#commands/shared/json-output";
-import type { HttpRequest } from "#daemon/http-request";
-import type { HttpResponse } from "#daemon/http-server";
+import type { HttpRequest, HttpResponse } from "#daemon/http-server";
 import { sendResponse, textResponse } from "#daemon/http-server";
 import { addOwners } from "#operations/inventory/topology-owners";
 import { EventHistory } from "./event-history.ts";
@@ -47,10 +46,10 @@ export class WebUi {
   readonly #results: ResultsApi;
   readonly #subscribers: SseClients;
   readonly #history = new EventHistory();
-  /** The connections of the unfinished requests, with their timeouts. */
-  readonly #open = new Map<Socket, NodeJS.Timeout>();
+  /** The unfinished responses, with their timeouts. */
+  readonly #open = new Map<ServerResponse, NodeJS.Timeout>();
   /** The requests that wait for `update`, because the rows of a report are valid only during that call. */
-  readonly #waiting = new Map<Socket, HttpRequest>();
+  readonly #waiting = new Map<ServerResponse, HttpRequest>();
   /** The lines of the event log that wait for their topology, so that a page never logs an error under "healthy". */
   readonly #unsentActivity: ActivityEntry[] = [];
   #cached: CachedTopology | null = null;
@@ -69,20 +68,20 @@ export class WebUi {
   }
 
   /** Serves a request that `WebAccess` has accepted. Returns an error response, or null after taking over the connection. */
-  handleRequest(request: HttpRequest, socket: Socket): HttpResponse | null {
+  handleRequest(request: HttpRequest, response: ServerResponse): HttpResponse | null {
     const paths = Object.values(PATHS);
     if (!paths.includes(request.path)) return textResponse(404, `${paths.join("\n")}\n`);
     if (this.#open.size >= MAX_OPEN_REQUESTS) return textResponse(503, "too many requests; retry later\n");
     this.#open.set(
-      socket,
-      setTimeout(() => socket.destroy(), RESPONSE_TIMEOUT_MS),
+      response,
+      setTimeout(() => response.destroy(), RESPONSE_TIMEOUT_MS),
     );
-    socket.once("close", () => this.#release(socket));
-    if (Object.values(RESULT_PATHS).includes(request.path)) this.#results.enqueue(request, socket);
+    response.once("close", () => this.#release(response));
+    if (Object.values(RESULT_PATHS).includes(request.path)) this.#results.enqueue(request, response);
     // A page must not appear disconnected while it waits for a long evaluation, or for the pause after a build.
-    else if (request.path === PATHS.events && this.#isFollowed) this.#subscribe(socket, request);
+    else if (request.path === PATHS.events && this.#isFollowed) this.#subscribe(response, request);
     else {
-      this.#waiting.set(socket, request);
+      this.#waiting.set(response, request);
       this.#monitor.requestUpdate();
     }
     return null;
@@ -112,7 +111,7 @@ export class WebUi {
   close(): void {
     clearTimeout(this.#retry);
     this.#subscribers.close();
-    for (const socket of this.#open.keys()) socket.destroy();
+    for (const response of this.#open.keys()) response.destroy();
   }
 
   /** Whether each report since the last page or subscription has updated the topology. */
@@ -125,10 +124,10 @@ export class WebUi {
     return { confirmedAt: new Date(epoch).toISOString(), isOutdated: this.#monitor.isOutdated(monotonic) };
   }
 
-  #release(socket: Socket): void {
-    clearTimeout(this.#open.get(socket));
-    this.#open.delete(socket);
-    this.#waiting.delete(socket);
+  #release(response: ServerResponse): void {
+    clearTimeout(this.#open.get(response));
+    this.#open.delete(response);
+    this.#waiting.delete(response);
   }
 
   #serve(report: MonitorReport): void {
@@ -141,13 +140,13 @@ export class WebUi {
       // Until the first analysis is complete, the topology itself reports that it is incomplete.
       const now = { monotonic: performance.now(), epoch: Date.now() };
       this.#confirmedAt = report.analyzedAt.epoch === 0 ? now : report.analyzedAt;
-      for (const [socket, request] of this.#waiting)
-        this.#respond(socket, request, cached).catch((error: unknown) => sendError(socket, request, error));
+      for (const [response, request] of this.#waiting)
+        this.#respond(response, request, cached).catch((error: unknown) => sendError(response, error));
     } catch (error) {
       // The metrics must survive an error of the web UI. A disconnected page shows all states as unknown.
       this.#subscribers.disconnectAll();
       this.#followedAt = Number.NEGATIVE_INFINITY;
-      for (const [socket, request] of this.#waiting) sendError(socket, request, error);
+      for (const response of this.#waiting.keys()) sendError(response, error);
     }
     this.#waiting.clear();
   }
@@ -168,9 +167,8 @@ export class WebUi {
     return this.#cached;
   }
 
-  async #respond(socket: Socket, request: HttpRequest, cached: CachedTopology): Promise<void> {
-    const send = (type: string, body: Buffer) =>
-      sendResponse(socket, request.method, { status: 200, type, body });
+  async #respond(response: ServerResponse, request: HttpRequest, cached: CachedTopology): Promise<void> {
+    const send = (type: string, body: Buffer) => sendResponse(response, { status: 200, type, body });
     if (request.path === PATHS.page) {
       this.#followedAt = performance.now();
       cached.html ??= renderHtml(cached.topology, this.#history.initialEventId).then((text) =>
@@ -180,24 +178,25 @@ export class WebUi {
     } else if (request.path === PATHS.topology) {
       cached.json ??= Buffer.from(formatJsonOutput("topology", cached.topology));
       send("application/json", cached.json);
-    } else this.#subscribe(socket, request);
+    } else this.#subscribe(response, request);
   }
 
-  #subscribe(socket: Socket, { method, fields, query }: HttpRequest): void {
+  #subscribe(response: ServerResponse, { headers, query }: HttpRequest): void {
     if (this.#subscribers.isFull) {
-      sendResponse(socket, method, textResponse(503, "too many event stream clients; retry later\n"));
+      sendResponse(response, textResponse(503, "too many event stream clients; retry later\n"));
       return;
     }
-    const since = fields.get("last-event-id") ?? new URLSearchParams(query).get("since") ?? "";
-    this.#release(socket);
+    const since = headers["last-event-id"]?.toString() ?? query.get("since") ?? "";
+    this.#release(response);
     this.#followedAt = performance.now();
-    this.#subscribers.add(socket, this.#history.getEventsSince(since, this.#getConfirmation()));
+    this.#subscribers.add(response, this.#history.getEventsSince(since, this.#getConfirmation()));
     // Closing the page only half-closes the connection.
-    if (socket.readableEnded) socket.destroy();
-    else socket.once("end", () => socket.destroy());
+    const { socket } = response.req;
+    if (socket.readableEnded) response.destroy();
+    else socket.once("end", () => response.destroy());
   }
 }
 
-function sendError(socket: Socket, { method }: HttpRequest, error: unknown): void {
-  sendResponse(socket, method, textResponse(500, `cannot build the topology: ${formatError(error)}\n`));
+function sendError(response: ServerResponse, error: unknown): void {
+  sendResponse(response, textResponse(500, `cannot build the topology: ${formatError(error)}\n`));
 }

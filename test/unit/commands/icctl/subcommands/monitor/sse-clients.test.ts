@@ -1,28 +1,34 @@
-import { once } from "node:events";
+import type { ServerResponse } from "node:http";
 import type { Socket } from "node:net";
-import { connect, createServer } from "node:net";
+import { connect } from "node:net";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { SseClients } from "#commands/icctl/subcommands/monitor/sse-clients";
+import { listenHttp, parseAddress } from "#daemon/http-server";
 import { waitUntil } from "#test/harness/wait";
 
 const HEARTBEAT = { id: "1", name: "current", data: {} };
 
-/** Returns both ends of a new connection. */
-async function createSocketPair(): Promise<{ serverSide: Socket; clientSide: Socket }> {
-  const server = createServer().listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const address = server.address();
-  const clientSide = connect(typeof address === "object" ? (address?.port ?? 0) : 0, "127.0.0.1");
-  const [serverSide] = await once(server, "connection");
-  server.close();
-  onTestFinished(() => void clientSide.destroy());
-  return { serverSide, clientSide };
+/** Sends a request, and returns its unfinished response and the client's socket. */
+async function openRequest(): Promise<{ serverSide: ServerResponse; clientSide: Socket }> {
+  let serverSide: ServerResponse | undefined;
+  const fallback = (_: unknown, response: ServerResponse) => {
+    serverSide = response;
+    return null;
+  };
+  const server = await listenHttp("0", {}, { fallback });
+  const clientSide = connect(parseAddress(server.address));
+  onTestFinished(() => {
+    clientSide.destroy();
+    server.close();
+  });
+  clientSide.write("GET / HTTP/1.1\r\nHost: localhost\r\n\r\n");
+  return { serverSide: await vi.waitUntil(() => serverSide, { timeout: 30_000, interval: 5 }), clientSide };
 }
 
 test("drops a client that stops reading, while other clients receive every event", async () => {
   const clients = new SseClients(() => HEARTBEAT);
   onTestFinished(() => clients.close());
-  const [deaf, keen] = [await createSocketPair(), await createSocketPair()];
+  const [deaf, keen] = [await openRequest(), await openRequest()];
   deaf.clientSide.pause();
   let heard = 0;
   keen.clientSide.on("data", (chunk: Buffer) => {
@@ -41,7 +47,7 @@ test("drops a client that stops reading, while other clients receive every event
 });
 
 test("the heartbeat is an event, because scripts cannot see a comment", async () => {
-  const { serverSide, clientSide } = await createSocketPair();
+  const { serverSide, clientSide } = await openRequest();
   vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] });
   onTestFinished(() => void vi.useRealTimers());
   const clients = new SseClients(() => HEARTBEAT);
