@@ -92,7 +92,7 @@ export default {
     allow("src/ping/", "src/(core|deployment|ping)/", CLIENT_API),
 
     allow("src/platform/", "src/(platform|core/util)/", packages("koffi")),
-    allow("src/daemon/", "src/(daemon|platform|core/util)/"),
+    allow("src/daemon/", "src/(daemon|platform|core/util)/", CLIENT_API),
     allow(
       "src/sandbox/",
       "src/(sandbox|platform|core/(util|schema|model/rbac))/",

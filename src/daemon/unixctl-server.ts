@@ -9,9 +9,11 @@ import { existsSync, lstatSync, unlinkSync } from "node:fs";
 import type { Server, Socket } from "node:net";
 import { createServer } from "node:net";
 import { dirname } from "node:path";
+import type { JsonValue } from "ovsdb-client-ts";
+import { stringifyJson } from "ovsdb-client-ts";
+import { isJsonObject } from "ovsdb-client-ts/internal";
 import { canConnect } from "#core/util/unix-socket";
-import { JsonStreamParser } from "./json-stream-parser.ts";
-import { strerror } from "./unixctl-client.ts";
+import { readMessages, strerror } from "./unixctl-client.ts";
 
 /** A control socket command. */
 export interface UnixctlCommand {
@@ -125,31 +127,30 @@ export class UnixctlServer {
       format: "text",
       replyQueue: Promise.resolve(),
     };
-    const parser = new JsonStreamParser();
     this.#peers.add(peer);
-    socket.on("data", (chunk) => {
-      try {
-        for (const message of parser.push(chunk)) this.#handleRequest(peer, message);
-      } catch {
-        socket.destroy();
-      }
-    });
+    readMessages(
+      socket,
+      (message) => this.#handleRequest(peer, message),
+      () => socket.destroy(),
+    );
     socket.on("error", () => socket.destroy());
     socket.on("close", () => this.#peers.delete(peer));
   }
 
   /** @throws SyntaxError if `message` is not a valid request. */
-  #handleRequest(peer: Peer, message: unknown): void {
+  #handleRequest(peer: Peer, message: JsonValue): void {
     const { id, method, params } = parseRequest(message);
+    // This throws for a number that is out of range, which must not happen in the queue.
+    const summary = `${method}${stringifyJson(params)}, id=${stringifyJson(id)}`;
     peer.replyQueue = peer.replyQueue.then(async () => {
       if (!this.#peers.has(peer)) return;
-      this.#debug(() => `received request ${method}${JSON.stringify(params)}, id=${JSON.stringify(id)}`);
+      this.#debug(() => `received request ${summary}`);
       const reply = await this.#runCommand(peer, method, params);
       this.#debug(() => {
         const text = "error" in reply ? reply.error : reply.result;
-        return `replying with ${"error" in reply ? "error" : "success"}, id=${JSON.stringify(id)}: "${text}"`;
+        return `replying with ${"error" in reply ? "error" : "success"}, id=${stringifyJson(id)}: "${text}"`;
       });
-      peer.socket.write(JSON.stringify({ id, ...encodeReply(reply, peer.format) }));
+      peer.socket.write(stringifyJson({ id, ...encodeReply(reply, peer.format) }));
     });
   }
 
@@ -184,12 +185,13 @@ export class UnixctlServer {
   }
 }
 
-function parseRequest(message: unknown): { id: unknown; method: string; params: readonly unknown[] } {
-  if (typeof message !== "object" || message === null) throw new SyntaxError("request is not an object");
-  if (!("method" in message) || typeof message.method !== "string") throw new SyntaxError("missing method");
-  if (!("params" in message) || !Array.isArray(message.params)) throw new SyntaxError("missing params");
-  if (!("id" in message) || message.id === null) throw new SyntaxError("missing id");
-  return { id: message.id, method: message.method, params: message.params };
+function parseRequest(message: JsonValue): { id: JsonValue; method: string; params: readonly JsonValue[] } {
+  if (!isJsonObject(message)) throw new SyntaxError("request is not an object");
+  const { id = null, method, params } = message;
+  if (typeof method !== "string") throw new SyntaxError("missing method");
+  if (!Array.isArray(params)) throw new SyntaxError("missing params");
+  if (id === null) throw new SyntaxError("missing id");
+  return { id, method, params };
 }
 
 /**

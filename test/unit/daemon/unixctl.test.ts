@@ -170,11 +170,19 @@ test.each([
   ["an array", "[1,2,3]"],
   ["a request with non-array params", '{"id":1,"method":"echo","params":{"a":1}}'],
   ["a mismatched bracket", '{"id":1]'],
+  ["a number that is out of range", '{"id":1e999,"method":"echo","params":["a"]}'],
+  ["deep nesting", `{"id":${"[".repeat(1000)}${"]".repeat(1000)},"method":"echo","params":["a"]}`],
   ["binary data", Buffer.from([0xff, 0xfe, 0x00, 0x80])],
 ])("%s closes only the offending connection", async (_, bytes) => {
   const { path } = await listen();
   expect(await sendRaw(path, bytes)).toBe("");
   expect(await callUnixctl(path, "echo", ["a"])).toEqual({ result: "a\n" });
+});
+
+test("answers a request with a 64-bit ID and an argument that is not UTF-8", async () => {
+  const { path } = await listen();
+  const request = Buffer.from('{"id":9007199254740993,"method":"echo","params":["\xff"]}', "latin1");
+  expect(await sendRaw(path, request, 1)).toContain('"id":9007199254740993,"result":"\ufffd');
 });
 
 test("rejects non-string arguments", async () => {
