@@ -22,6 +22,7 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
+import { isJsonObject } from "ovsdb-client-ts/internal";
 import { describeErrno, getErrno } from "#core/util/system-error";
 import { SandboxError } from "./error.ts";
 import { assertOwnedByUser, readOwnedFile } from "./ownership.ts";
@@ -227,9 +228,11 @@ export function readSandboxLayout(dir: string): SandboxLayout {
   if (value === undefined || typeof value.ownsDirectory !== "boolean" || !Array.isArray(azs)) {
     throw new SandboxError(`${path}/sandbox.json: not a valid sandbox file; remove it if it is not needed`);
   }
-  const names = azs.map((zone: unknown) => (isObject(zone) ? zone.name : undefined)).filter(isValidZoneName);
+  const names = azs
+    .map((zone: unknown) => (isJsonObject(zone) ? zone.name : undefined))
+    .filter(isValidZoneName);
   const layout = buildLayout(path, names, value.ownsDirectory, existsSync(join(path, "bin")));
-  const { icNb, icSb } = isObject(value.restrictedPorts) ? value.restrictedPorts : {};
+  const { icNb, icSb } = isJsonObject(value.restrictedPorts) ? value.restrictedPorts : {};
   if (typeof icNb !== "number" || typeof icSb !== "number") return layout;
   return { ...layout, restrictedPorts: { icNb, icSb } };
 }
@@ -316,14 +319,10 @@ export function removeSandboxDirectory(layout: SandboxLayout): void {
   }
 }
 
-function isObject(value: unknown): value is Record<string, unknown> {
-  return typeof value === "object" && value !== null;
-}
-
 function parseObject(text: string): Record<string, unknown> | undefined {
   try {
     const value: unknown = JSON.parse(text);
-    return isObject(value) ? value : undefined;
+    return isJsonObject(value) ? value : undefined;
   } catch {
     return undefined;
   }

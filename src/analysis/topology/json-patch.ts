@@ -75,6 +75,7 @@ function indexByIdentity(list: readonly unknown[]): Map<string, unknown> {
   return known;
 }
 
+/** The web UI bundles this file, so it cannot import `isJsonObject` from the OVSDB client, which needs Node.js. */
 function isRecord(value: unknown): value is JsonRecord {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }

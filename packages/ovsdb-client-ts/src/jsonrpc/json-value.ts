@@ -10,7 +10,7 @@ export type JsonObject = { readonly [key: string]: JsonValue };
  * @example
  *   if (isJsonObject(reply)) console.log(reply["error"]);
  */
-export function isJsonObject(value: JsonValue | undefined): value is JsonObject {
+export function isJsonObject(value: unknown): value is JsonObject {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 

@@ -7,14 +7,14 @@
  * are applied.
  */
 
+import type { JsonObject } from "../jsonrpc/json.ts";
+import { isJsonObject } from "../jsonrpc/json.ts";
 import type { Uuid } from "../schema/atom.ts";
 import { toUuid } from "../schema/atom.ts";
 import { ProtocolError } from "../support/errors.ts";
 import { AnyChange } from "./changes.ts";
 import type { AnyRow, RowLayout } from "./row-layout.ts";
 import type { TableStore } from "./table.ts";
-
-type JsonObject = Readonly<Record<string, unknown>>;
 
 /** RFC 7047 §4.1.6 `<table-updates>`, or the `<table-updates2>` of ovsdb-server(7) §4.1.14. */
 export type UpdateFormat = "update" | "update2";
@@ -39,8 +39,8 @@ export function predecodeRows(layout: RowLayout, container: JsonObject, updates:
     for (const key of Object.keys(updates)) {
       const uuid = toUuid(key);
       const update = updates[key];
-      const whole = isObject(update) ? (update.initial ?? update.insert) : undefined;
-      if (uuid === undefined || !isObject(whole)) return false;
+      const whole = isJsonObject(update) ? (update.initial ?? update.insert) : undefined;
+      if (uuid === undefined || !isJsonObject(whole)) return false;
       rows.push(layout.decode(uuid, whole));
     }
   } catch {
@@ -117,12 +117,12 @@ function forEachRow(
   decode: DecodeRow,
   visit: (store: TableStore, uuid: Uuid, old: AnyRow | null, row: AnyRow | null) => void,
 ): void {
-  if (!isObject(json)) throw new ProtocolError("a table update must be a JSON object");
+  if (!isJsonObject(json)) throw new ProtocolError("a table update must be a JSON object");
   for (const [table, rows] of Object.entries(json)) {
     const store = tables.get(table);
     if (store === undefined)
       throw new ProtocolError(`received an update for table ${table}, which is not monitored`);
-    if (!isObject(rows)) throw new ProtocolError(`table ${table}: the update must be a JSON object`);
+    if (!isJsonObject(rows)) throw new ProtocolError(`table ${table}: the update must be a JSON object`);
     const predecoded = predecodedRows.get(rows);
     if (predecoded !== undefined && predecoded.layout !== store.layout)
       throw new ProtocolError(`table ${table}: the partially decoded update belongs to another monitor`);
@@ -135,7 +135,7 @@ function forEachRow(
       const uuid = toUuid(key);
       if (uuid === undefined) throw new ProtocolError(`table ${table}: "${key}" is not a valid row UUID`);
       const update = rows[key];
-      if (!isObject(update))
+      if (!isJsonObject(update))
         throw new ProtocolError(`table ${table}, row ${uuid}: the update must be a JSON object`);
       const old = store.get(uuid) ?? null;
       const row = decode(store.layout, uuid, old, update);
@@ -195,10 +195,6 @@ function reuseIfEqual(layout: RowLayout, old: AnyRow | null, row: AnyRow): AnyRo
 }
 
 function requireRowObject(json: unknown, table: string, uuid: Uuid): JsonObject {
-  if (isObject(json)) return json;
+  if (isJsonObject(json)) return json;
   throw new ProtocolError(`table ${table}, row ${uuid}: a row must be a JSON object`);
-}
-
-function isObject(value: unknown): value is JsonObject {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }

@@ -5,8 +5,8 @@
  * SchemaError that identifies the database, table and column.
  */
 
-import type { JsonValue } from "../jsonrpc/json.ts";
-import { stringifyJson } from "../jsonrpc/json.ts";
+import type { JsonObject, JsonValue } from "../jsonrpc/json.ts";
+import { isJsonObject, stringifyJson } from "../jsonrpc/json.ts";
 import { is, requireArguments } from "../support/arguments.ts";
 import { SchemaError } from "../support/errors.ts";
 import type { Atom } from "./atom.ts";
@@ -117,12 +117,6 @@ export interface DatabaseSchema {
 
 const ATOMIC_TYPES: ReadonlySet<unknown> = new Set(["integer", "real", "boolean", "string", "uuid"]);
 
-type JsonObject = { readonly [key: string]: unknown };
-
-function isObject(value: unknown): value is JsonObject {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
-}
-
 function isAtomicType(value: unknown): value is AtomicType {
   return ATOMIC_TYPES.has(value);
 }
@@ -149,7 +143,7 @@ const VERSION_PATTERN = /^[0-9]+\.[0-9]+\.[0-9]+$/;
  */
 export function parseSchema(json: unknown, options: ParseSchemaOptions = {}): DatabaseSchema {
   requireArguments([options], { options: PARSE_SCHEMA_OPTIONS });
-  if (!isObject(json)) throw new SchemaError("a database schema must be a JSON object");
+  if (!isJsonObject(json)) throw new SchemaError("a database schema must be a JSON object");
   const { name, version = "0.0.0" } = json;
   if (typeof name !== "string" || !ID_PATTERN.test(name))
     throw new SchemaError(
@@ -203,7 +197,7 @@ function checkReferences(database: string, tables: ReadonlyMap<string, TableSche
 }
 
 function parseTable(name: string, json: unknown, where: string): TableSchema {
-  if (!isObject(json)) throw new SchemaError(`${where}: a table schema must be a JSON object`);
+  if (!isJsonObject(json)) throw new SchemaError(`${where}: a table schema must be a JSON object`);
   const columns = new Map<string, ColumnSchema>();
   for (const [columnName, column] of requireEntries(json.columns, `${where}: "columns"`)) {
     const place = `${where}, column ${columnName}`;
@@ -238,10 +232,10 @@ function parseIndex(json: unknown, columns: ReadonlyMap<string, ColumnSchema>, w
 }
 
 function parseColumn(name: string, json: unknown, where: string): ColumnSchema {
-  if (!isObject(json)) throw new SchemaError(`${where}: a column schema must be a JSON object`);
+  if (!isJsonObject(json)) throw new SchemaError(`${where}: a column schema must be a JSON object`);
   // An atomic type is shorthand for `{ key: type }` (RFC 7047 §3.2).
   const type = isAtomicType(json.type) ? { key: json.type } : json.type;
-  if (!isObject(type)) throw new SchemaError(`${where}: ${quoteValue(type)} is not a column type`);
+  if (!isJsonObject(type)) throw new SchemaError(`${where}: ${quoteValue(type)} is not a column type`);
   const key = parseBaseType(type.key, where);
   const value = type.value === undefined ? null : parseBaseType(type.value, where);
   const min = type.min ?? 1;
@@ -266,7 +260,7 @@ function parseBaseType(json: unknown, where: string): BaseType {
   if (isAtomicType(json)) {
     return { type: json, enum: null, min: null, max: null, refTable: null, refType: null };
   }
-  if (!isObject(json) || !isAtomicType(json.type)) {
+  if (!isJsonObject(json) || !isAtomicType(json.type)) {
     throw new SchemaError(`${where}: ${quoteValue(json)} is not a base type`);
   }
   const { min, max } = parseLimits(json, where);
@@ -325,6 +319,6 @@ function quoteValue(value: unknown): string {
 }
 
 function requireEntries(json: unknown, where: string): [string, unknown][] {
-  if (!isObject(json)) throw new SchemaError(`${where} must be a JSON object`);
+  if (!isJsonObject(json)) throw new SchemaError(`${where} must be a JSON object`);
   return Object.entries(json);
 }

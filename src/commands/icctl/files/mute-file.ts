@@ -4,7 +4,7 @@
 import type { Stats } from "node:fs";
 import { chmodSync, chownSync, mkdirSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { checkJsonDepth, INPUT_LIMITS, readTextFile } from "ovsdb-client-ts/internal";
+import { checkJsonDepth, INPUT_LIMITS, isJsonObject, readTextFile } from "ovsdb-client-ts/internal";
 import type { DoctorReport, Mute } from "#analysis/doctor/index";
 import { applyMutes, DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { CommandError } from "#commands/shared/index";
@@ -85,8 +85,8 @@ function parseJsonFile(path: string, text: string): unknown {
 }
 
 function isMute(value: unknown): value is Mute {
-  if (typeof value !== "object" || value === null) return false;
-  const { code, row, until, ids } = { code: 0, row: 0, until: 0, ids: 0, ...value };
+  if (!isJsonObject(value)) return false;
+  const { code, row, until, ids } = value;
   const isText = (field: unknown) => field === null || typeof field === "string";
   const isTime = until === null || (typeof until === "string" && !Number.isNaN(Date.parse(until)));
   const hasIds = Array.isArray(ids) && ids.every((id) => typeof id === "string");
