@@ -12,8 +12,8 @@ const BORDERS =
 const NO_BORDERS = Object.fromEntries(BORDERS.split(" ").map((name) => [name, ""]));
 
 /**
- * The maximum number of rows that cli-table3 lays out together. The library takes quadratic time in the number
- * of rows, and about 0.3 ms per row even in short tables.
+ * The maximum number of rows that cli-table3 lays out together. In longer tables, `padAsciiRow` aligns the rows
+ * without wide characters. For 10,000 rows, it takes 45 ms; cli-table3 takes 4 s, or 1 s if called for each row.
  */
 const MAX_LIBRARY_ROWS = 50;
 
@@ -67,7 +67,7 @@ type CellStyle = (cell: string, column: number) => string;
 
 /**
  * Returns one line per row, without the last column. Each cell is padded to the column width plus the gap
- * between columns. In a long table, cli-table3 handles only the rows that may contain wide characters.
+ * between columns.
  */
 function alignColumns(rows: readonly string[][], widths: readonly number[], style: CellStyle): string[] {
   if (widths.length === 0) return rows.map(() => "");
