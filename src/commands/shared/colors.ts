@@ -1,13 +1,9 @@
 import type { WriteStream } from "node:tty";
-import type { DeploymentEndpoints } from "#core/connection/endpoints";
-
-/** The databases that a command has read. Printed ctl commands name them with `--db`. */
-export type CtlTargets = Partial<DeploymentEndpoints> & Pick<DeploymentEndpoints, "zones">;
 
 /** A function that applies a color to a string. */
 export type TextStyle = (text: string) => string;
 
-/** The output options of a stream: its colors, its layout, and the databases that printed commands name. */
+/** The colors and the layout of an output stream. */
 export interface TerminalPalette {
   readonly heading: TextStyle;
   readonly healthy: TextStyle;
@@ -23,8 +19,6 @@ export interface TerminalPalette {
   readonly measure: (text: string) => number;
   /** Wraps a line at word boundaries, and indents the continuation lines by `indent` columns. */
   readonly wrap: (text: string, indent?: number) => string;
-  /** Absent if the command reads files. A ctl command then has a placeholder for its database. */
-  readonly ctlTargets?: CtlTargets;
 }
 
 const plain = (text: string) => text;
@@ -59,9 +53,8 @@ const DEFAULT_COLUMNS = 80;
 export async function selectPalette(
   output: Partial<Pick<WriteStream, "isTTY" | "columns">>,
   env: NodeJS.ProcessEnv,
-  ctlTargets?: CtlTargets,
 ): Promise<TerminalPalette> {
-  if (output.isTTY !== true) return { ...PLAIN_PALETTE, ctlTargets };
+  if (output.isTTY !== true) return PLAIN_PALETTE;
   const [{ Chalk }, { default: measureUnicode }, { wrapText }] = await Promise.all([
     import("chalk"),
     import("string-width"),
@@ -82,6 +75,5 @@ export async function selectPalette(
     // string-width segments the text into graphemes, which is too slow for a table of 200,000 routes.
     measure: (text) => (isPrintableAscii(text) ? text.length : measureUnicode(text)),
     wrap: (text, indent) => wrapText(text, columns, indent),
-    ctlTargets,
   };
 }

@@ -25,6 +25,7 @@ import type { Drift } from "#operations/manifest/drift";
 import { namesCreatorKey } from "#operations/manifest/ownership";
 import type { ChangeResult, EditPlan, EditStep, Verification } from "#operations/pipeline/index";
 import { redactRow } from "#operations/pipeline/index";
+import type { CtlTargets } from "../databases/ctl-target.ts";
 import { addHintTarget } from "../databases/ctl-target.ts";
 import { formatTransaction } from "../format/shell-command.ts";
 import { buildCtlCommandLine } from "./ctl-command-line.ts";
@@ -86,18 +87,23 @@ export function formatWrittenDatabases({ steps }: ChangeResult): string {
     .join("\n");
 }
 
+interface FormatOptions extends Pick<WriteOptions, "commands" | "verbose"> {
+  /** The databases that the suggested commands name. Default: placeholders. */
+  readonly ctlTargets?: CtlTargets | undefined;
+}
+
 /** Formats the changed rows, their totals and the impact. With `commands`, shows commands instead of rows. */
 export function formatPlan(
   plan: EditPlan,
   palette: TerminalPalette,
-  { commands = false, verbose = false }: Pick<WriteOptions, "commands" | "verbose">,
+  { commands = false, verbose = false, ctlTargets }: FormatOptions,
 ): string {
   const { steps, annotate } = plan;
   const presentRow = (row: RowDescription) => ({ ...hideOwnershipRecords(row), name: annotate(row.name) });
   const diffs = steps.map(describeDiff).map((diff) => ({ ...diff, rows: diff.rows.map(presentRow) }));
   const lines = [
     ...(commands
-      ? steps.flatMap((step) => [formatTransaction(describeStep(step), palette.ctlTargets), ""])
+      ? steps.flatMap((step) => [formatTransaction(describeStep(step), ctlTargets), ""])
       : formatDatabaseDiffs(diffs, palette, verbose)),
     ...formatPlanSummary(
       steps.flatMap(({ rows }) => rows),
@@ -128,10 +134,10 @@ export function formatProblems(
   label: "error" | "warning",
   problems: readonly Problem[],
   palette: TerminalPalette,
-  verbose: boolean | undefined,
+  options: FormatOptions,
 ): string {
   const style: TextStyle = label === "error" ? palette.failed : palette.warning;
-  return formatProblemList(`${style(`${label}:`)} `, label, problems, palette, verbose);
+  return formatProblemList(`${style(`${label}:`)} `, label, problems, palette, options);
 }
 
 function formatProblemList(
@@ -139,7 +145,7 @@ function formatProblemList(
   noun: string,
   problems: readonly Problem[],
   palette: TerminalPalette,
-  verbose: boolean | undefined,
+  { verbose, ctlTargets }: FormatOptions,
 ): string {
   // Problems without a code are alike if they differ only in the words that can be names or numbers.
   const getKind = ({ code, text }: Problem) => code ?? text.replace(/\S*[\d_-]\S*/g, "");
@@ -150,7 +156,7 @@ function formatProblemList(
   return shortenList(shortened, {
     verbose,
     ...PROBLEM_LIMITS,
-    format: (problem) => formatProblem(prefix, problem, palette),
+    format: (problem) => formatProblem(prefix, problem, palette, ctlTargets),
     describeOmitted: ({ length }) => `... and ${formatCountedNoun(length, `more ${noun}`)} (use -v)`,
   })
     .flat()
@@ -162,15 +168,13 @@ function formatProblem(
   prefix: string,
   { zone, text, code, waiver, hints = [] }: Problem,
   palette: TerminalPalette,
+  ctlTargets: CtlTargets | undefined,
 ): string[] {
   const label = findIdentityCode(waiver ?? "") === undefined ? code : waiver;
   const line = `${zone === null ? "" : `${zone}: `}${text}${label === undefined ? "" : ` (${label})`}`;
   const printableHints = hints.map((hint) =>
     typeof hint === "object" && "argv" in hint
-      ? toPrintable(
-          formatCommandHint(addHintTarget(hint, palette.ctlTargets, zone)),
-          Number.POSITIVE_INFINITY,
-        )
+      ? toPrintable(formatCommandHint(addHintTarget(hint, ctlTargets, zone)), Number.POSITIVE_INFINITY)
       : toPrintable(formatCommandHint(hint)),
   );
   return [
@@ -198,7 +202,7 @@ export function formatVerification(
   { result, impact, findings, peers = [], notes = [] }: Verification,
   { status, plan }: ChangeResult,
   palette: TerminalPalette,
-  verbose = false,
+  { verbose = false, ctlTargets }: FormatOptions,
 ): string {
   // The last plan is also empty if an earlier attempt has written everything.
   const isUnchanged = status === "unchanged";
@@ -215,7 +219,7 @@ export function formatVerification(
   const observed = shown.length === 0 ? [] : [heading, ...formatImpact(shown, palette, verbose)];
   return [
     `${style(`${verdict}${findings.length === 0 ? "." : ":"}`)}\n`,
-    formatProblemList("  ", "finding", findings, palette, verbose),
+    formatProblemList("  ", "finding", findings, palette, { verbose, ctlTargets }),
     ...summarizeNames("peer", peers).map((names) => `Not checked: the NB and SB of ${toPrintable(names)}.\n`),
     ...notes.map((note) => `${toPrintable(note, Number.POSITIVE_INFINITY)}\n`),
     ...observed.map((line) => `${line}\n`),

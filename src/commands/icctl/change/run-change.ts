@@ -131,8 +131,8 @@ async function printResult(result: ChangeResult, options: RunChangeOptions): Pro
   const isVerified = verification.result === "verified";
   if (isVerified && (json || omit === "all")) return;
   const stream = isVerified ? process.stdout : process.stderr;
-  const palette = await selectPalette(stream, process.env, options.ctlTargets);
-  (isVerified ? print : printError)(formatVerification(verification, result, palette, options.verbose));
+  const palette = await selectPalette(stream, process.env);
+  (isVerified ? print : printError)(formatVerification(verification, result, palette, options));
 }
 
 function reportJson(command: string, result: ChangeResult, { json, omit, onResult }: RunChangeOptions): void {

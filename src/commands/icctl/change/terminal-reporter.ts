@@ -1,6 +1,5 @@
 // Shows the progress of a change on the terminal, and asks for confirmation.
 
-import type { CtlTargets } from "#commands/shared/colors";
 import { selectPalette } from "#commands/shared/colors";
 import { writeEscaped } from "#commands/shared/index";
 import { print, printError } from "#commands/shared/output";
@@ -8,6 +7,7 @@ import { hideProgress, showProgress } from "#commands/shared/progress";
 import { TerminationSignals } from "#commands/shared/termination-signals";
 import { toPrintable } from "#core/util/printable";
 import type { ChangeReporter, EditPlan, LockEvent } from "#operations/pipeline/index";
+import type { CtlTargets } from "../databases/ctl-target.ts";
 import { formatStoredPlanNote } from "../format/stored-state.ts";
 import { promptConfirmation } from "./confirm.ts";
 import { formatPlan, formatProblems } from "./format.ts";
@@ -66,13 +66,13 @@ export class TerminalReporter implements ChangeReporter {
   }
 
   async onPlan(plan: EditPlan): Promise<void> {
-    const { dryRun = false, yes = false, json = false, omit, verbose, ctlTargets } = this.#options;
+    const { dryRun = false, yes = false, json = false, omit } = this.#options;
     // If there is no prompt, omit the manual steps here, because they are printed with the result shortly
     // afterwards.
     const manualSteps = dryRun || !yes ? plan.manualSteps : [];
     const [stdout, stderr] = await Promise.all([
-      selectPalette(process.stdout, process.env, ctlTargets),
-      selectPalette(process.stderr, process.env, ctlTargets),
+      selectPalette(process.stdout, process.env),
+      selectPalette(process.stderr, process.env),
     ]);
     // The note is part of the plan, so that a reviewer who gets only standard output sees it.
     if (plan.storedState !== null)
@@ -81,9 +81,9 @@ export class TerminalReporter implements ChangeReporter {
     if (!json && omit === undefined && plan.steps.length === 0)
       print(this.#hasWritten ? "No further changes.\n" : "No changes.\n");
     printError(
-      formatProblems("warning", plan.warnings, stderr, verbose) +
-        formatProblems("warning", manualSteps, stderr, verbose) +
-        formatProblems("error", plan.errors, stderr, verbose),
+      formatProblems("warning", plan.warnings, stderr, this.#options) +
+        formatProblems("warning", manualSteps, stderr, this.#options) +
+        formatProblems("error", plan.errors, stderr, this.#options),
     );
     if (!dryRun) showProgress("Applying the changes");
   }

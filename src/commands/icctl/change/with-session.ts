@@ -1,5 +1,4 @@
 import { OvsdbError } from "ovsdb-client-ts";
-import type { CtlTargets } from "#commands/shared/colors";
 import { getConnections } from "#commands/shared/databases/connections";
 import { selectDeployment } from "#commands/shared/databases/endpoints";
 import { CommandError } from "#commands/shared/index";
@@ -11,6 +10,7 @@ import { IncrementalLoader } from "#deployment/state/incremental-loader";
 import type { IcTableSelection, SessionSettings } from "#operations/pipeline/index";
 import { ChangeSession, listWaivedZones } from "#operations/pipeline/index";
 import { setUpV8 } from "#platform/v8-tuning";
+import type { CtlTargets } from "../databases/ctl-target.ts";
 import { addHintTarget, getCtlTargets } from "../databases/ctl-target.ts";
 import { describeStoredState } from "../format/stored-state.ts";
 import type { WriteOptions } from "./options.ts";

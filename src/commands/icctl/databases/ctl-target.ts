@@ -2,11 +2,16 @@
 // the default database of the shell, which can belong to another zone.
 
 import { CTL_PROGRAMS } from "#analysis/fixes/fixes";
-import type { CtlTargets } from "#commands/shared/colors";
-import type { DatabaseEndpoint } from "#core/connection/endpoints";
+import type { DatabaseEndpoint, DeploymentEndpoints } from "#core/connection/endpoints";
 import { DATABASE_NAMES, getDefaultRemote } from "#core/util/default-remotes";
 import type { Fix, Hint } from "#core/util/problem";
 import type { DeploymentState } from "#deployment/state/deployment-state";
+
+/**
+ * The databases that a command has read. Printed ctl commands name them with `--db`. A command that reads files
+ * has no targets, and prints a placeholder instead.
+ */
+export type CtlTargets = Partial<DeploymentEndpoints> & Pick<DeploymentEndpoints, "zones">;
 
 /** Returns the databases from which `deployment` was read, under its zone names, which can differ from the labels. */
 export function getCtlTargets(endpoints: CtlTargets, deployment: DeploymentState): CtlTargets {

@@ -10,13 +10,13 @@ import type {
   UnattachedLearner,
 } from "#analysis/explain/index";
 import { listFailedRules, PARTICIPATION_RULES, prefersDynamicRoute } from "#analysis/explain/index";
-import type { CtlTargets } from "#commands/shared/colors";
 import { describeRouteTag, networkKey } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { formatCommandLine, toPrintable } from "#core/util/printable";
 import { suggestArgv } from "#core/util/suggested-commands";
 import { formatNameList, MAX_LISTED_NAMES } from "#core/util/summarize-names";
 import type { RouterSelector } from "#deployment/names/router-selector";
+import type { CtlTargets } from "../databases/ctl-target.ts";
 import { addCtlTarget } from "../databases/ctl-target.ts";
 import type { SelectionOptions } from "./selection.ts";
 import { formatFollowUp } from "./selection.ts";

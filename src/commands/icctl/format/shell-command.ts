@@ -1,17 +1,18 @@
 import type { PeerContact } from "#analysis/doctor/index";
-import type { CtlTargets, TerminalPalette } from "#commands/shared/colors";
+import type { TerminalPalette } from "#commands/shared/colors";
 import { PLAIN_PALETTE } from "#commands/shared/colors";
 import { formatCommandLine, shellQuote, toPrintable } from "#core/util/printable";
 import type { Fix } from "#core/util/problem";
 import { nameZone } from "#deployment/state/deployment-state";
+import type { CtlTargets } from "../databases/ctl-target.ts";
 import { addCtlTarget } from "../databases/ctl-target.ts";
 
 /**
  * Formats a command so that it can be pasted into a shell. A trailing comment states where to run the
  * command. A comment on the preceding line states when to run the command.
  */
-export function formatFixLines(fix: Fix, palette: TerminalPalette): string[] {
-  const command = formatCommandLine(addCtlTarget(fix, palette.ctlTargets)) + formatComment(fix, palette);
+export function formatFixLines(fix: Fix, palette: TerminalPalette, ctlTargets?: CtlTargets): string[] {
+  const command = formatCommandLine(addCtlTarget(fix, ctlTargets)) + formatComment(fix, palette);
   return fix.condition === undefined
     ? [command]
     : [palette.dim(`# if ${toPrintable(fix.condition)}:`), command];

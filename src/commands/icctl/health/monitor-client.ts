@@ -5,12 +5,12 @@ import commonSchema from "ovn-ic-tools/json-schema/common.json" with { type: "js
 import doctorSchema from "ovn-ic-tools/json-schema/doctor.json" with { type: "json" };
 import monitorSchema from "ovn-ic-tools/json-schema/monitor.json" with { type: "json" };
 import statusSchema from "ovn-ic-tools/json-schema/status.json" with { type: "json" };
-import type { CtlTargets } from "#commands/shared/colors";
 import { resolveDeploymentEndpoints } from "#commands/shared/databases/endpoints";
 import { CommandError } from "#commands/shared/index";
 import { toTimeoutMs } from "#commands/shared/seconds";
 import { toPrintable } from "#core/util/printable";
 import { ProblemError } from "#core/util/problem";
+import type { CtlTargets } from "../databases/ctl-target.ts";
 import type { MonitorSourceOptions } from "./monitor-options.ts";
 import { findGeneratedToken } from "./monitor-token.ts";
 import type { DoctorResults, StatusResults } from "./results.ts";

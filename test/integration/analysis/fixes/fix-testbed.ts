@@ -159,11 +159,12 @@ export class FixTestbed {
       diagnosed.getConfigIndex(zone ?? "") === 1 ? (["az2", "az1"] as const) : (["az1", "az2"] as const);
     // A command for a host uses the control sockets of that host.
     const place = azs.get(host === undefined ? other : own);
-    const palette = {
-      ...PLAIN_PALETTE,
-      ctlTargets: getCtlTargets(getEndpoints(this.#lab.sandbox), diagnosed),
-    };
-    const script = formatFixLines(isChange ? { ...fix, argv: [...argv, "--yes"] } : fix, palette).join("\n");
+    const ctlTargets = getCtlTargets(getEndpoints(this.#lab.sandbox), diagnosed);
+    const script = formatFixLines(
+      isChange ? { ...fix, argv: [...argv, "--yes"] } : fix,
+      PLAIN_PALETTE,
+      ctlTargets,
+    ).join("\n");
     const earlier = this.#listCtlTransactions(other);
     const { stdout, stderr, status } = await runProgram(["sh", "-c", script], {
       ...process.env,

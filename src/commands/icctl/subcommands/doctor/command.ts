@@ -106,14 +106,15 @@ async function doctor(options: Options): Promise<number> {
   if (options.json === true)
     printJson("doctor", { ...report, upgrade, ...(fixed && { change: fixed.change }) });
   else {
-    const palette = await selectPalette(process.stdout, process.env, diagnosed.ctlTargets);
+    const { ctlTargets } = diagnosed;
+    const palette = await selectPalette(process.stdout, process.env);
     const maxRows = countRemainingRows(deployment.dumps);
     const remoteCheck = formatRemoteCheck(deployment, options, palette);
-    if (upgrade !== undefined) print(formatUpgradePlan(upgrade, palette));
+    if (upgrade !== undefined) print(formatUpgradePlan(upgrade, palette, ctlTargets));
     printVerdict(
       formatDiagnosis(
         report,
-        { status, mutes, verbose: options.verbose, maxRows, selection: options, remoteCheck },
+        { status, mutes, verbose: options.verbose, maxRows, selection: options, remoteCheck, ctlTargets },
         palette,
       ),
     );
@@ -131,9 +132,10 @@ async function printMonitorFindings(options: Options): Promise<number> {
   const { askMonitor, getMonitorCtlTargets } = await import("#commands/icctl/health/monitor-client");
   const { status, doctor: report, monitor } = await askMonitor("doctor", options);
   const format = { status, mutes: report.mutes ?? [], verbose: options.verbose, selection: options, monitor };
-  const palette = await selectPalette(process.stdout, process.env, getMonitorCtlTargets(options));
+  const ctlTargets = getMonitorCtlTargets(options);
+  const palette = await selectPalette(process.stdout, process.env);
   if (options.json === true) printJson("doctor", { ...report, monitor });
-  else printVerdict(formatDiagnosis(report, format, palette));
+  else printVerdict(formatDiagnosis(report, { ...format, ctlTargets }, palette));
   return exitStatus(report, options.failOn);
 }
 

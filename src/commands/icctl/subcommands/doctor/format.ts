@@ -7,6 +7,7 @@ import type { DeploymentStatus } from "#analysis/status/health";
 import { listUnavailableIc } from "#analysis/status/health";
 import { findServerHint, isShortCommand } from "#analysis/status/next-steps";
 import { summarizeFaults } from "#analysis/status/verdict";
+import type { CtlTargets } from "#commands/icctl/databases/ctl-target";
 import {
   describeAssertionCounts,
   describeLossCounts,
@@ -66,6 +67,8 @@ interface FormatOptions {
   readonly remoteCheck?: readonly string[];
   /** Default: the whole deployment. */
   readonly selection?: SelectionOptions;
+  /** The databases that the suggested commands name. Default: placeholders. */
+  readonly ctlTargets?: CtlTargets | undefined;
   /** Set if the results come from a monitor. */
   readonly monitor?: MonitorTimes | undefined;
 }
@@ -135,7 +138,7 @@ function formatWithLayout(
       ...(diagnosis.icImpact === undefined ? [] : [toPrintable(diagnosis.icImpact)]),
       ...describeSelection(selection),
     ]),
-    ...formatSections(diagnosis.findings, layout, palette),
+    ...formatSections(diagnosis.findings, layout, palette, options.ctlTargets),
     formatCheckSummary(diagnosis, verbose, maxItems, palette),
     wrapLines(shortenLines(mutes.map(formatMute), { verbose, maxItems, noun: "mutes" })),
     [
@@ -158,10 +161,11 @@ function formatSections(
   findings: readonly DoctorFinding[],
   { maxItems, maxLines = Number.POSITIVE_INFINITY, omitsMinorFindings }: Layout,
   palette: TerminalPalette,
+  ctlTargets: CtlTargets | undefined,
 ): string[] {
   const wanted = omitsMinorFindings === true ? findings.filter((finding) => !isMinor(finding)) : findings;
   const sections = [...groupByKeys(wanted, ({ severity, code }) => [`${severity} ${code}`]).values()].map(
-    (group) => ({ group, text: formatFindings(group, maxItems, palette).join("\n") }),
+    (group) => ({ group, text: formatFindings(group, maxItems, palette, ctlTargets).join("\n") }),
   );
   const shown = takeFitting(sections, maxLines, ({ text }) => text.split("\n").length);
   const covered = new Set(shown.flatMap(({ group }) => group));
@@ -218,6 +222,7 @@ function formatFindings(
   findings: readonly DoctorFinding[],
   maxItems: number,
   palette: TerminalPalette,
+  ctlTargets: CtlTargets | undefined,
 ): string[] {
   const [first] = findings;
   if (first === undefined) return [];
@@ -236,7 +241,7 @@ function formatFindings(
       ...(Number.isFinite(maxItems) ? [] : [palette.dim(`identity: ${escapeControlChars(finding.id)}`)]),
       ...[
         ...(finding.contact === undefined ? [] : formatContactLines(finding.contact, palette)),
-        ...formatCommands(listFixesWithTrace(finding), maxItems, palette),
+        ...formatCommands(listFixesWithTrace(finding), maxItems, palette, ctlTargets),
       ].map((line) => `  ${line}`),
     ]);
   if (findings.length > maxItems) lines.push(`and ${findings.length - maxItems} more (use -v)`);
@@ -247,13 +252,18 @@ function formatFindings(
 }
 
 /** Formats the first commands. A command is never cut, because a part of it could have another effect. */
-function formatCommands(commands: readonly Fix[], maxItems: number, palette: TerminalPalette): string[] {
+function formatCommands(
+  commands: readonly Fix[],
+  maxItems: number,
+  palette: TerminalPalette,
+  ctlTargets: CtlTargets | undefined,
+): string[] {
   const limit = { maxItems: Math.max(maxItems, MIN_COMMANDS), noun: "commands" };
   const [shown, rest] = splitAtLimit(commands, limit);
   const format = (fix: Fix) =>
     Number.isFinite(maxItems) && !isShortCommand(fix)
       ? palette.dim(`# a long ${toPrintable(fix.argv[0] ?? "")} command is not shown (use -v)`)
-      : formatFixLines(fix, palette);
+      : formatFixLines(fix, palette, ctlTargets);
   return [...shown.flatMap(format), ...rest.map((line) => palette.dim(`# ${line}`))];
 }
 

@@ -2,6 +2,7 @@
 
 import { InvalidArgumentError } from "commander";
 import type { UpgradePlan, UpgradeStep } from "#analysis/compatibility/upgrade-plan";
+import type { CtlTargets } from "#commands/icctl/databases/ctl-target";
 import { formatFixLines } from "#commands/icctl/format/shell-command";
 import type { TerminalPalette } from "#commands/shared/colors";
 import { formatHintLines } from "#commands/shared/hints";
@@ -19,7 +20,11 @@ const CONVERSION_NOTE =
   'See "Plan the upgrade" in docs/upgrades.md for this, and for the conflicts that the databases do not show.';
 
 /** Formats the verdict, followed by the order of the steps or by the conflicts that block them. */
-export function formatUpgradePlan(plan: UpgradePlan, palette: TerminalPalette): string {
+export function formatUpgradePlan(
+  plan: UpgradePlan,
+  palette: TerminalPalette,
+  ctlTargets?: CtlTargets,
+): string {
   const { verdict, steps, blocked, unknown, precautions } = plan;
   const isUnsafe = verdict === "unsafe";
   const paragraphs = [
@@ -27,11 +32,11 @@ export function formatUpgradePlan(plan: UpgradePlan, palette: TerminalPalette): 
     isUnsafe
       ? blocked.flatMap((step) => [
           `After an upgrade of ${describePart(step)}:`,
-          ...formatFindings(step, palette),
+          ...formatFindings(step, palette, ctlTargets),
         ])
       : steps.flatMap((step, i) => [
           `${i + 1}. Upgrade ${describePart(step)}.`,
-          ...formatFindings(step, palette),
+          ...formatFindings(step, palette, ctlTargets),
         ]),
     precautions.map((text) => palette.wrap(`Required: ${text}.`)),
     unknown.map((reason) => palette.wrap(`Not evaluated: ${toPrintable(reason)}.`)),
@@ -58,11 +63,17 @@ function describePart({ zone }: UpgradeStep): string {
   return zone === null ? "the IC databases" : `zone ${toPrintable(zone)}`;
 }
 
-function formatFindings({ findings }: UpgradeStep, palette: TerminalPalette): string[] {
+function formatFindings(
+  { findings }: UpgradeStep,
+  palette: TerminalPalette,
+  ctlTargets: CtlTargets | undefined,
+): string[] {
   return findings.flatMap(({ severity, text, hints, fix }) => [
     ...[`${severity}: ${text}`, ...(severity === "note" ? [] : formatHintLines(hints))].map(
       (line) => `   ${palette.wrap(toPrintable(line), 3)}`,
     ),
-    ...fix.flatMap((suggestion) => formatFixLines(suggestion, palette)).map((line) => `     ${line}`),
+    ...fix
+      .flatMap((suggestion) => formatFixLines(suggestion, palette, ctlTargets))
+      .map((line) => `     ${line}`),
   ]);
 }

@@ -3,7 +3,7 @@ import type { WriteOptions } from "#commands/icctl/change/options";
 import { addQueryOptions, addWriteOptions, planSourceOption } from "#commands/icctl/change/options";
 import { runInSession, runOperation } from "#commands/icctl/change/run-change";
 import { withChangeSession } from "#commands/icctl/change/with-session";
-import type { CtlTargets } from "#commands/shared/colors";
+import type { CtlTargets } from "#commands/icctl/databases/ctl-target";
 import { EXIT_STATUS, print, printJson, runSubcommand } from "#commands/shared/output";
 import { resolveTransitName } from "#deployment/names/transit-names";
 import { IPAM_TABLES, releaseAddresses, reserveAddresses } from "#operations/ipam/reservations";

@@ -34,7 +34,7 @@ export async function reportRbacChange(
     onLock: (event) => lockNotices.report(event),
     onPlan({ steps, errors }) {
       if (!json && steps.length > 0) print(`Planned changes:\n${steps.map(formatStep).join("")}\n`);
-      printError(formatProblems(force ? "warning" : "error", errors, palette, true));
+      printError(formatProblems(force ? "warning" : "error", errors, palette, { verbose: true }));
       if (!dryRun) showProgress("Applying the changes");
     },
     ...(!yes && { confirm: confirmChanges }),
@@ -57,7 +57,9 @@ export async function reportRbacChange(
   if (findings.length > 0) {
     const verdict =
       status === "unchanged" ? "An earlier change is not fully in effect" : "Applied, but not in effect";
-    printError(`${palette.failed(`${verdict}:`)}\n${formatProblems("error", findings, palette, true)}`);
+    printError(
+      `${palette.failed(`${verdict}:`)}\n${formatProblems("error", findings, palette, { verbose: true })}`,
+    );
   } else if (!json) print(status === "unchanged" ? "No changes.\n" : "Applied and verified.\n");
   if (!json && status === "applied") print(`\n${plan.nextSteps.join("\n")}\n`);
   return findings.length === 0 ? EXIT_STATUS.ok : EXIT_STATUS.appliedWithProblems;

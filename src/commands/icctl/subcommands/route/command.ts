@@ -87,7 +87,7 @@ async function runRouteExplain(text: string, options: ExplainOptions): Promise<n
   if (options.json === true)
     printJson("route explain", { ...found, ...(otherMatches.length > 0 && { otherMatches }) });
   else {
-    const palette = await selectPalette(process.stdout, process.env, ctlTargets);
+    const palette = await selectPalette(process.stdout, process.env);
     printVerdict(
       formatRouteMatches(
         matches,
@@ -95,6 +95,7 @@ async function runRouteExplain(text: string, options: ExplainOptions): Promise<n
         palette,
         createNameAnnotator(deployment),
         options,
+        ctlTargets,
       ),
     );
     for (const line of describePeers(listPeerZones(deployment))) print(`\n${palette.wrap(line)}\n`);

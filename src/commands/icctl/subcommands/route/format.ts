@@ -7,6 +7,7 @@ import type {
   RuleResult,
 } from "#analysis/explain/index";
 import { findNextFailedRule, listFailedRules } from "#analysis/explain/index";
+import type { CtlTargets } from "#commands/icctl/databases/ctl-target";
 import { formatFailedComponents, formatNextSteps } from "#commands/icctl/format/failed-components";
 import {
   formatCause,
@@ -33,9 +34,10 @@ export function formatRouteMatches(
   palette: TerminalPalette,
   annotate: NameAnnotator,
   selection: SelectionOptions,
+  ctlTargets: CtlTargets | undefined,
 ): string {
   const format = (found: RouteExplanation) =>
-    formatRouteExplanation(found, verbose, palette, annotate, selection);
+    formatRouteExplanation(found, verbose, palette, annotate, selection, ctlTargets);
   const [first] = matches;
   if (matches.length === 1) return format(first);
   const summary = `${first.query} has ${matches.length} longest matches, in different tenants. To select a tenant, name one of its routers with --source or --to.`;
@@ -59,6 +61,7 @@ export function formatRouteExplanation(
   palette: TerminalPalette,
   annotate: NameAnnotator = (text) => text,
   selection: SelectionOptions = {},
+  ctlTargets?: CtlTargets,
 ): string {
   const style = {
     learned: palette.healthy,
@@ -104,7 +107,7 @@ export function formatRouteExplanation(
   if (near.length > 0) parts.push(formatTextTable(["RELATED PREFIX", "RELATION"], near, palette));
   if (listed.length < contributors.length)
     parts.push(`${formatCountedNoun(contributors.length - listed.length, "more contributor")} (use -v).\n`);
-  const commands = suggestRouteCommands(found, selection, palette.ctlTargets);
+  const commands = suggestRouteCommands(found, selection, ctlTargets);
   const next = formatNextSteps(commands, found.failedComponents, palette);
   return [...parts, ...next].join("\n");
 }

@@ -4,6 +4,7 @@ import type { DoctorReport } from "#analysis/doctor/index";
 import { DOCTOR_CHECKS } from "#analysis/doctor/index";
 import type { DeploymentStatus } from "#analysis/status/health";
 import { summarizeStatus } from "#analysis/status/verdict";
+import type { CtlTargets } from "#commands/icctl/databases/ctl-target";
 import { countRemainingRows } from "#commands/icctl/databases/unreadable-zones";
 import { getMuteFilePath, readMutes } from "#commands/icctl/files/mute-file";
 import type { ComparisonOptions } from "#commands/icctl/health/baseline";
@@ -12,7 +13,6 @@ import type { MonitorSourceOptions } from "#commands/icctl/health/monitor-option
 import { formatRemoteCheck } from "#commands/icctl/health/remote-check";
 import type { StatusResults } from "#commands/icctl/health/results";
 import { buildStatusResults } from "#commands/icctl/health/results";
-import type { CtlTargets } from "#commands/shared/colors";
 import { selectPalette } from "#commands/shared/colors";
 import type { FailOnSeverity } from "#commands/shared/output";
 import { decideExitStatus } from "#commands/shared/output";
@@ -64,7 +64,7 @@ export async function presentStatus(
   const { isIncomplete, muted, otherWarnings, otherZonesAtFault } = findings;
   const severities = [...findings.severities];
   if (!isIncomplete && summarizeStatus(status).state === "unknown") severities.push("warning");
-  const palette = await selectPalette(process.stdout, process.env, ctlTargets);
+  const palette = await selectPalette(process.stdout, process.env);
   return {
     shown: { ...status, ...(monitor && { monitor }) },
     exitStatus: decideExitStatus(severities, isIncomplete, options.failOn),
@@ -80,6 +80,7 @@ export async function presentStatus(
           remoteCheck: formatRemoteCheck(deployment, options, palette),
         }),
         monitor,
+        ctlTargets,
         muted,
         otherWarnings,
         otherZonesAtFault,

@@ -14,6 +14,7 @@ import {
   listRepairSteps,
 } from "#analysis/status/next-steps";
 import { summarizeFaults, summarizeStatus } from "#analysis/status/verdict";
+import type { CtlTargets } from "#commands/icctl/databases/ctl-target";
 import { addCtlTarget } from "#commands/icctl/databases/ctl-target";
 import {
   describeAssertionCounts,
@@ -66,6 +67,8 @@ interface FormatOptions {
   readonly monitor?: MonitorTimes | undefined;
   /** The result of `formatRemoteCheck`, which precedes the other steps. Default: none. */
   readonly remoteCheck?: readonly string[];
+  /** The databases that the suggested commands name. Default: placeholders. */
+  readonly ctlTargets?: CtlTargets | undefined;
   /** False if the data comes from a file. */
   readonly live: boolean;
   /** The number of findings that are hidden by `doctor mute`. */
@@ -285,7 +288,7 @@ function formatVersionTable(zones: readonly ZoneStatus[], palette: TerminalPalet
 
 function suggestCommands(
   status: DeploymentStatus,
-  { live, selection = {}, remoteCheck = [] }: FormatOptions,
+  { live, selection = {}, remoteCheck = [], ctlTargets }: FormatOptions,
   maxItems: number,
   palette: TerminalPalette,
 ): string[] {
@@ -302,13 +305,17 @@ function suggestCommands(
   if (zones.length === 0 && unreadIc.length === 0)
     return [
       heading("Next: set the zone's name and run its controller:"),
-      ...formatCommand({ zone: null, argv: ["ovn-nbctl", "set", "NB_Global", ".", "name=az1"] }, palette),
+      ...formatCommand(
+        { zone: null, argv: ["ovn-nbctl", "set", "NB_Global", ".", "name=az1"] },
+        palette,
+        ctlTargets,
+      ),
       `  ${suggestCommand("sync")}`,
     ];
   const fixes = listRepairSteps(status, maxItems).flatMap(({ text, fix, contact }) => [
     heading(`${next}, ${toPrintable(text)}:`),
     ...(contact === undefined ? [] : formatContactLines(contact, palette).map((line) => `  ${line}`)),
-    ...fix.flatMap((suggestion) => formatCommand(suggestion, palette)),
+    ...fix.flatMap((suggestion) => formatCommand(suggestion, palette, ctlTargets)),
   ]);
   const zoneHint = live && fixes.length === 0 ? findZoneServerHint(status) : undefined;
   if (zoneHint !== undefined) fixes.push(heading(`${next}: ${toPrintable(zoneHint)}`));
@@ -318,7 +325,7 @@ function suggestCommands(
   // A zone need not take part in the selected routing domains.
   if (hasSelection(selection)) return [];
   if (ic.transitSwitches + ic.transitRouters === 0) {
-    const create = addCtlTarget({ zone: null, argv: ["ovn-ic-nbctl", "ts-add", "ts1"] }, palette.ctlTargets);
+    const create = addCtlTarget({ zone: null, argv: ["ovn-ic-nbctl", "ts-add", "ts1"] }, ctlTargets);
     return [palette.heading(`Next: ${formatCommandLine(create)}`)];
   }
   const unattached = zones.find(({ mode }) => mode === "unattached");
@@ -332,12 +339,12 @@ function suggestCommands(
 }
 
 /** Formats a fix as a comment and a command on separate lines, so that the comment can be wrapped. */
-function formatCommand(fix: Fix, palette: TerminalPalette): string[] {
+function formatCommand(fix: Fix, palette: TerminalPalette, ctlTargets: CtlTargets | undefined): string[] {
   const condition = fix.condition === undefined ? [] : [`if ${toPrintable(fix.condition)}`];
   const comment = [...listFixNotes(fix), ...condition].join(", ");
   const lines = comment === "" ? [] : palette.wrap(comment, "  # ".length).split("\n");
   return [
     ...lines.map((line) => palette.dim(`  # ${line.trim()}`)),
-    `  ${formatCommandLine(addCtlTarget(fix, palette.ctlTargets))}`,
+    `  ${formatCommandLine(addCtlTarget(fix, ctlTargets))}`,
   ];
 }

@@ -82,11 +82,16 @@ async function runTrace(source: string, target: string, options: TraceCommandOpt
   const compared = options.ovnTrace === true ? await runOvnTraceComparison(deployment, found, options) : null;
   if (options.json === true) printJson("trace", { ...found, ovnTrace: compared });
   else {
-    const palette = await selectPalette(process.stdout, process.env, read.ctlTargets);
+    const palette = await selectPalette(process.stdout, process.env);
     const annotate = createNameAnnotator(deployment, true);
     const areTunnelsTested = areAllTested(listObservedTunnels(deployment));
     printVerdict(
-      formatTrace(found, { source, target, annotate, areTunnelsTested }, options.verbose === true, palette),
+      formatTrace(
+        found,
+        { source, target, annotate, areTunnelsTested, ctlTargets: read.ctlTargets },
+        options.verbose === true,
+        palette,
+      ),
     );
     if (compared !== null) print(`\n${formatOvnTraceComparison(found, compared, annotate)}`);
   }

@@ -7,6 +7,7 @@ import type {
   TraceStep,
   TraceVerdict,
 } from "#analysis/trace/index";
+import type { CtlTargets } from "#commands/icctl/databases/ctl-target";
 import { addCtlTarget } from "#commands/icctl/databases/ctl-target";
 import { formatFailedComponents, formatNextSteps } from "#commands/icctl/format/failed-components";
 import { UNDERLAY_NOTE } from "#commands/icctl/format/gateways";
@@ -29,6 +30,8 @@ interface EndpointNames {
   readonly annotate: NameAnnotator;
   /** Whether the gateways' records show the state of every tunnel between the zones. Default: false. */
   readonly areTunnelsTested?: boolean;
+  /** The databases that the suggested commands name. Default: placeholders. */
+  readonly ctlTargets?: CtlTargets | undefined;
 }
 
 /** Formats the verdict, the hops of the request and the reply, and the next steps. */
@@ -39,7 +42,7 @@ export function formatTrace(
   palette: TerminalPalette,
 ): string {
   const { forward, return: back } = found;
-  const next = [forward, back].flatMap((direction) => suggestCommands(direction, palette, names.annotate));
+  const next = [forward, back].flatMap((direction) => suggestCommands(direction, names, palette));
   const hasReply = found.verdict !== "external" && back.paths.length > 0;
   const rows = [
     ...formatDirectionRows("forward", forward, verbose),
@@ -315,15 +318,15 @@ function formatChassisSuffix(chassis: string | null): string {
 /** Suggests fixes for the first problem on each path. */
 function suggestCommands(
   { paths }: TraceDirection,
+  { annotate, ctlTargets }: EndpointNames,
   palette: TerminalPalette,
-  annotate: NameAnnotator,
 ): string[] {
   return selectDistinctPaths(paths).flatMap(({ obstacles }) => {
     const first = findDecisiveObstacle(obstacles);
     if (first?.explanation !== undefined)
       return [
         palette.wrap(`Route: ${annotate(formatRouteVerdict(first.explanation))}`),
-        ...suggestRouteCommands(first.explanation, {}, palette.ctlTargets),
+        ...suggestRouteCommands(first.explanation, {}, ctlTargets),
       ];
     if (first?.fix === undefined) return [];
     const { zone, host, condition, isInspection } = first.fix;
@@ -332,7 +335,7 @@ function suggestCommands(
     else if (zone !== null) where = `, in ${zone}`;
     const caveat = condition === undefined ? "" : `\n  Only if ${toPrintable(condition)}.`;
     return [
-      `${isInspection ? "Inspect" : "Next"}${toPrintable(where)}: ${formatCommandLine(addCtlTarget(first.fix, palette.ctlTargets))}${caveat}`,
+      `${isInspection ? "Inspect" : "Next"}${toPrintable(where)}: ${formatCommandLine(addCtlTarget(first.fix, ctlTargets))}${caveat}`,
     ];
   });
 }

@@ -1,7 +1,7 @@
 import { afterEach, expect, test, vi } from "vitest";
+import type { CtlTargets } from "#commands/icctl/databases/ctl-target";
 import { addCtlTarget, getCtlTargets } from "#commands/icctl/databases/ctl-target";
 import { askMonitor, getMonitorCtlTargets } from "#commands/icctl/health/monitor-client";
-import type { CtlTargets } from "#commands/shared/colors";
 import type { DatabaseEndpoint } from "#core/connection/endpoints";
 import { getDefaultRemote } from "#core/util/default-remotes";
 import { formatCommandLine } from "#core/util/printable";
