@@ -12,7 +12,7 @@ import { listUnresponsiveChassis } from "../liveness/liveness.ts";
 import type { LoadedZone } from "../state/deployment-state.ts";
 
 /** The types of the switch ports that carry traffic although no chassis binds them. */
-const LINK_TYPES = new Set(["localnet", "router", "switch"]);
+const DISTRIBUTED_PORT_TYPES = new Set(["localnet", "router", "switch"]);
 
 export const ISOLATION_ADVICE = "add a third gateway, or run a VM of the router on a third chassis";
 
@@ -56,7 +56,8 @@ function isRouterInUse(view: ZoneView, router: LogicalRouter): boolean {
     if (hasLocalnetPort(view, ls)) return true;
     return listSwitchPorts(view, ls).some(
       (port) =>
-        port !== link && (LINK_TYPES.has(port.type) || findBoundChassis(view, port.name) !== undefined),
+        port !== link &&
+        (DISTRIBUTED_PORT_TYPES.has(port.type) || findBoundChassis(view, port.name) !== undefined),
     );
   });
 }

@@ -9,7 +9,7 @@ import { DATAPATH_ROUTER_KEY, PEER_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouterPort } from "#core/schema/nb";
 import type { DatapathBinding, PortBinding } from "#core/schema/sb";
 
-/** The SB tables of which only the rows of some router ports are read; see `listLinkRouterPorts`. */
+/** The SB tables of which only the rows of some router ports are read; see `listMacBindingPorts`. */
 export const MAC_BINDING_TABLES = ["MAC_Binding", "Static_MAC_Binding"] as const;
 
 /** Checks whether a table is one of `MAC_BINDING_TABLES`. */
@@ -20,16 +20,16 @@ export function isMacBindingTable(table: string): boolean {
 /** The types of the ports that connect a switch to a physical network. */
 const PHYSICAL_PORT_TYPES = ["localnet", "l2gateway", "vtep"];
 
-/** The types of the port bindings on which `listLinkRouterPorts` depends. */
-export const LINK_PORT_TYPES = ["remote", "patch", "l3gateway", ...PHYSICAL_PORT_TYPES];
+/** The types of the port bindings that show what a switch is adjacent to. `listMacBindingPorts` depends on them. */
+export const ADJACENCY_BINDING_TYPES = ["remote", "patch", "l3gateway", ...PHYSICAL_PORT_TYPES];
 
 /**
  * Lists the sorted names of the router ports whose MAC bindings are read. Their switch leads to another zone, or
  * connects several routers. A switch that may lead to a provider network does not count as a link between routers,
  * because a router can have thousands of bindings there.
  */
-export function listLinkRouterPorts(sb: Pick<RowSource<Schemas["sb"]>, "table">): string[] {
-  const index = sb.table("Port_Binding").indexBy("datapath of a link", getLinkDatapath);
+export function listMacBindingPorts(sb: Pick<RowSource<Schemas["sb"]>, "table">): string[] {
+  const index = sb.table("Port_Binding").indexBy("datapath of a non-VM port", getNonVmDatapath);
   const groups = [...index.keys()].map((uuid) => index.find(uuid));
   const datapathByPort = new Map(groups.flat().map((port) => [port.logical_port, port.datapath]));
   const isRouter = (uuid: DatapathBinding["_uuid"]) =>
@@ -46,7 +46,7 @@ export function listLinkRouterPorts(sb: Pick<RowSource<Schemas["sb"]>, "table">)
 }
 
 /** Returns undefined for a VM port, which keeps most rows out of the index. */
-function getLinkDatapath({ type, datapath }: PortBinding) {
+function getNonVmDatapath({ type, datapath }: PortBinding) {
   return type === "" ? undefined : datapath;
 }
 

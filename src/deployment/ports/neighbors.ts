@@ -24,7 +24,7 @@ import { isAllowedByPortSecurity } from "./port-security.ts";
 import type { ResolvedTransitPort } from "./resolved-ports.ts";
 import { findPortOwner, resolveRegisteredPort } from "./resolved-ports.ts";
 import type { ZoneSwitchPort } from "./switch-links.ts";
-import { findOriginalPort, listLinkPorts, walkLinkedSwitches } from "./switch-links.ts";
+import { findOriginalPort, listPortsToOtherAddresses, walkLinkedSwitches } from "./switch-links.ts";
 
 /** The result of looking up an address on a logical switch. */
 export type Neighbor =
@@ -73,10 +73,10 @@ export function resolveNeighbor(
   for (const { view: own, ls: linked, via } of walkLinkedSwitches(deployment, view, ls)) {
     const port = findConfiguredPort(own, linked, address) ?? findNatOrVipPort(deployment, own, linked, key);
     if (port !== undefined) return { state: "found", port: via ?? port, owner: { view: own, port } };
-    const candidate = listLinkPorts(own, linked).find(
-      (linkPort) =>
-        mayHaveOtherAddresses(deployment, own, linkPort) &&
-        !(sender && isPeerRouterPort(deployment, linkPort)),
+    const candidate = listPortsToOtherAddresses(own, linked).find(
+      (switchPort) =>
+        mayHaveOtherAddresses(deployment, own, switchPort) &&
+        !(sender && isPeerRouterPort(deployment, switchPort)),
     );
     opaque ??= candidate && (via ?? candidate);
   }
@@ -142,7 +142,8 @@ export function mayBePeerAddress(
   address: Address,
 ): boolean {
   return (
-    !isLinkLocalNexthop(address) && listLinkPorts(view, ls).some((port) => isPeerRouterPort(deployment, port))
+    !isLinkLocalNexthop(address) &&
+    listPortsToOtherAddresses(view, ls).some((port) => isPeerRouterPort(deployment, port))
   );
 }
 
@@ -172,7 +173,7 @@ function findNatOrVipPort(
   key: string,
 ): LogicalSwitchPort | undefined {
   const local = groupPortsByNatOrVip(view, ls).get(key)?.[0];
-  const remote = listLinkPorts(view, ls).find((port) => {
+  const remote = listPortsToOtherAddresses(view, ls).find((port) => {
     if (port.type !== "remote") return false;
     const own = findOriginalPort(deployment, view, port);
     return own ? getPeerNatAndVipAddresses(own.view, own.port).has(key) : advertisesVip(view, port, key);

@@ -38,7 +38,7 @@ export interface ZoneSwitchPort {
  * Lists the ports that can lead to other addresses than their own. The list omits the ports of the zone's routers,
  * because a provider switch has one for each tenant.
  */
-export const listLinkPorts = memoizePerPass((view: ZoneView, ls: LogicalSwitch) =>
+export const listPortsToOtherAddresses = memoizePerPass((view: ZoneView, ls: LogicalSwitch) =>
   listSwitchPorts(view, ls).filter(({ type, addresses }) =>
     type === "" ? addresses.includes("unknown") : type !== "router",
   ),
@@ -58,11 +58,14 @@ export function* walkLinkedSwitches(
   // The loop also visits the switches that it adds.
   for (const current of reached.values()) {
     yield current;
-    for (const port of listLinkPorts(current.view, current.ls)) {
+    for (const port of listPortsToOtherAddresses(current.view, current.ls)) {
       // A switch floods a frame to a remote port only if that port has the address `unknown`.
-      const isLink = port.type === "switch" || (port.type === "remote" && port.addresses.includes("unknown"));
+      const leadsToSwitch =
+        port.type === "switch" || (port.type === "remote" && port.addresses.includes("unknown"));
       const own =
-        isLink && port !== current.entry ? findOriginalPort(deployment, current.view, port) : undefined;
+        leadsToSwitch && port !== current.entry
+          ? findOriginalPort(deployment, current.view, port)
+          : undefined;
       const entry = own && findPeerSwitchPort(own.view, own.port);
       const next = own && entry && findPortSwitch(own.view, entry);
       if (own !== undefined && entry !== undefined && next !== undefined && !reached.has(next))

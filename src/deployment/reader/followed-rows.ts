@@ -7,7 +7,7 @@ import type { OvsSchema, Replica, TableRequests, WaitOptions } from "ovsdb-clien
 import { waitFor } from "ovsdb-client-ts/internal";
 import { isIcGateway } from "#core/model/gateways/chassis";
 import type { Schemas } from "#core/model/index";
-import { LINK_PORT_TYPES, listLinkRouterPorts, MAC_BINDING_TABLES } from "../ports/mac-bindings.ts";
+import { ADJACENCY_BINDING_TYPES, listMacBindingPorts, MAC_BINDING_TABLES } from "../ports/mac-bindings.ts";
 
 /** The SB tables whose rows `followRows` selects. */
 export const FOLLOWED_TABLES: readonly string[] = [...MAC_BINDING_TABLES, "Chassis_Private"];
@@ -23,7 +23,7 @@ export const SELECTING_REQUESTS: TableRequests<OvsSchema> = {
   Datapath_Binding: { columns: ["external_ids"] },
   Port_Binding: {
     columns: ["logical_port", "type", "datapath", "options"],
-    where: LINK_PORT_TYPES.map((type) => ["type", "==", type]),
+    where: ADJACENCY_BINDING_TYPES.map((type) => ["type", "==", type]),
   },
 };
 
@@ -64,7 +64,7 @@ function listMonitoredNames(replica: Replica): [ports: string[], gateways: strin
   // The cast is safe because the replica was created from the SB schema.
   const sb = replica as unknown as Replica<Schemas["sb"]>;
   const gateways = [...sb.table("Chassis")].filter(isIcGateway).map(({ name }) => name);
-  return [listLinkRouterPorts(sb), gateways.sort()];
+  return [listMacBindingPorts(sb), gateways.sort()];
 }
 
 /** Applies limits to the result of `Replica.setConditions`. */

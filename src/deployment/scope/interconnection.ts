@@ -17,7 +17,7 @@ import { isDisconnected, listPorts } from "./scoped-zone.ts";
 const KEY_PATTERN = /^(?:(?:ovn-)?ic[-_]|interconn)/i;
 
 /** The types of the switch ports through which packets reach another datapath or network. */
-const LINK_PORT_TYPES = ["router", "switch", "remote", "localnet", "l2gateway"];
+const ALWAYS_REPLICATED_PORT_TYPES = ["router", "switch", "remote", "localnet", "l2gateway"];
 
 /** Lists the transit switches and routers, including the remains of deleted ones in IC-SB. */
 export function listTransitNames(icNb: ScopedDatabase<"icNb">, icSb: ScopedDatabase<"icSb">): string[] {
@@ -38,7 +38,8 @@ export function listAttachedRows(zone: ScopedZone) {
   const datapaths = new Set(listPendingDatapaths(zone));
   // Replicate all ports that lead to other datapaths or networks. `isWorkloadChange` can then treat any port
   // that is missing from the replica as a VM port.
-  for (const type of LINK_PORT_TYPES) nb.request("Logical_Switch_Port", { column: "type", value: type });
+  for (const type of ALWAYS_REPLICATED_PORT_TYPES)
+    nb.request("Logical_Switch_Port", { column: "type", value: type });
   nb.request("Logical_Switch", { column: "other_config" });
   nb.request("Logical_Router_Static_Route", { column: "external_ids" });
   const switches = [

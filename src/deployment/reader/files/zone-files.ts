@@ -7,7 +7,7 @@ import { listLocalGatewayNames } from "#core/model/zone/local-gateways";
 import { MONITOR_MAC_OPTION } from "#core/schema/keys/index";
 import { groupByKeys } from "#core/util/group-by";
 import type { ZoneLiveness } from "#deployment/liveness/liveness";
-import { listLinkRouterPorts, MAC_BINDING_TABLES } from "#deployment/ports/mac-bindings";
+import { listMacBindingPorts, MAC_BINDING_TABLES } from "#deployment/ports/mac-bindings";
 import type { DatabaseDump, DumpResult } from "#deployment/state/database-dump";
 import { createAbsentDatabase, filterDump, isDatabaseDump, loadDump } from "#deployment/state/database-dump";
 import type { ZoneDumps } from "#deployment/state/deployment-state";
@@ -88,7 +88,7 @@ function findNbOf(dump: DatabaseDump, nbFiles: readonly NbFile[]): DatabaseDump 
  */
 function omitLocalMacBindings(dump: DatabaseDump): DatabaseDump {
   const sb = loadDump(SCHEMAS.sb, selectTables(dump, "Datapath_Binding", "Port_Binding"));
-  const where = { column: "logical_port", values: listLinkRouterPorts(sb) };
+  const where = { column: "logical_port", values: listMacBindingPorts(sb) };
   const tables = { ...dump.tables };
   for (const name of MAC_BINDING_TABLES)
     if (tables[name] !== undefined) tables[name] = applyRowSelection(tables[name], { columns: true, where });
