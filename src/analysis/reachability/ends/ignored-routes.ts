@@ -27,7 +27,7 @@ export function listIgnoredDestinations(domain: DomainState, { zone, view, route
     if (isTransitAddress(domain, nexthop)) continue;
     const prefix = clearHostBits(parsed);
     const key = formatPrefix(prefix);
-    const text = `router ${router.name} ignores its route to ${key}, because ${describeIgnoredRoute(view, router, route)}`;
+    const text = describeIgnoredRoute(view, router, route, key);
     found.set(key, { prefix, key, fault: { cause: "no-route", zone, row: staticRouteRef(route), text } });
   }
   return [...found.values()];

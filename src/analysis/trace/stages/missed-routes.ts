@@ -9,13 +9,7 @@ import { isSeparateTable, lookupCoveringRoutes, lookupRoutes } from "#analysis/r
 import { hasTransitPort } from "#analysis/routing/transit-routes";
 import { isInCategory } from "#core/model/diagnostics/fault-kinds";
 import type { RowRef, ZoneView } from "#core/model/index";
-import {
-  listStaticRoutes,
-  memoizeByIdentity,
-  memoizePerPass,
-  normalizeRouteName,
-  staticRouteRef,
-} from "#core/model/index";
+import { listStaticRoutes, memoizeByIdentity, memoizePerPass, staticRouteRef } from "#core/model/index";
 import { DISCARD_NEXTHOP, describeIgnoredRoute, findOutputPort } from "#core/model/routing/next-hops";
 import { isOnTransitSwitch } from "#core/model/transit/transit-ports";
 import { findPortSwitch, hasLocalnetPort } from "#core/model/workloads/switch-ports";
@@ -178,8 +172,7 @@ export function findIgnoredRoute(
       route.route_table === table && prefix.length >= minLength && prefixContains(prefix, destination),
   )?.route;
   if (route === undefined) return undefined;
-  const text = `router ${router.name} ignores its route to ${normalizeRouteName(route.ip_prefix)}, because ${describeIgnoredRoute(view, router, route)}`;
-  return { row: staticRouteRef(route), text };
+  return { row: staticRouteRef(route), text: describeIgnoredRoute(view, router, route) };
 }
 
 /** Checks whether the zones offer a route only for other named route tables, so that `table` is not meant to learn it. */

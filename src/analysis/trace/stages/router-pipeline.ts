@@ -13,12 +13,12 @@ import {
   listRouterPorts,
   listStaticRoutes,
   memoizePerPass,
-  normalizeRouteName,
   routerPortRef,
   routerRef,
 } from "#core/model/index";
 import { hasBehavior } from "#core/model/releases/releases";
 import {
+  describeBfdDownRoute,
   findAttachedSwitch,
   findDownBfdSession,
   getRouterAddresses,
@@ -213,13 +213,14 @@ function findBfdDownRoute(
 function reportBfdDown(
   trace: TraceState,
   router: LogicalRouter,
-  { _uuid: uuid, ip_prefix: name, nexthop }: LogicalRouterStaticRoute,
+  route: LogicalRouterStaticRoute,
 ): TraceState {
+  const { _uuid: uuid, ip_prefix: name } = route;
   return addObstacle(trace, {
     cause: "no-route",
     // The session can come up without a change of the configuration.
     certain: trace.packet.header === undefined,
-    text: `router ${router.name} ignores its route to ${normalizeRouteName(name)}: the BFD session with ${nexthop} is down`,
+    text: describeBfdDownRoute(router, route),
     row: { database: "nb", table: "Logical_Router_Static_Route", uuid, name },
     fix: {
       ...nbctlFix(trace.zone.name, [clearColumn("Logical_Router_Static_Route", uuid, "bfd")]),

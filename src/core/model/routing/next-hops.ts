@@ -23,7 +23,7 @@ import type {
 } from "../../schema/nb.ts";
 import { listRouterPorts } from "../gateways/gateway-ports.ts";
 import { detectNorthdRelease, hasBehavior } from "../releases/releases.ts";
-import { joinKey } from "../tables/keys.ts";
+import { joinKey, normalizeRouteName } from "../tables/keys.ts";
 import { memoizeByIdentity, memoizePerPass } from "../tables/memoize.ts";
 import { findTransitSwitchOfRouterPort } from "../transit/transit-ports.ts";
 import {
@@ -124,18 +124,37 @@ export function formatRouteTarget(nexthop: string, port: string | null): string 
   return port === null ? "no next hop" : `port ${port}`;
 }
 
-/** Describes why `findOutputPort` finds no port for a route. The result is a clause about the route's router. */
+/**
+ * States that ovn-northd ignores a static route for which `findOutputPort` finds no port, and why.
+ *
+ * @param name how the text refers to the route's destination
+ */
 export function describeIgnoredRoute(
   view: ZoneView,
   router: LogicalRouter,
   route: LogicalRouterStaticRoute,
+  name = normalizeRouteName(route.ip_prefix),
 ): string {
+  return `${formatIgnoredRoute(router, name)}, because ${explainIgnoredRoute(view, router, route)}`;
+}
+
+/** States that ovn-northd ignores a static route for which `findDownBfdSession` finds a session. */
+export function describeBfdDownRoute(router: LogicalRouter, route: LogicalRouterStaticRoute): string {
+  return `${formatIgnoredRoute(router, normalizeRouteName(route.ip_prefix))}: ${describeBfdDown(route)}`;
+}
+
+const formatIgnoredRoute = (router: LogicalRouter, name: string) =>
+  `router ${router.name} ignores its route to ${name}`;
+
+const describeBfdDown = ({ nexthop }: LogicalRouterStaticRoute) => `the BFD session with ${nexthop} is down`;
+
+function explainIgnoredRoute(view: ZoneView, router: LogicalRouter, route: LogicalRouterStaticRoute): string {
   const { nexthop, output_port: name } = route;
   if (nexthop === "" && name === null) return "the route has neither a next hop nor an output port";
   const port = selectOutputPort(listRouterPorts(view, router), route);
   if (port === undefined)
     return name === null ? `next hop ${nexthop} is on none of its networks` : `it has no port ${name}`;
-  if (findDownBfdSession(view, route) !== undefined) return `the BFD session with ${nexthop} is down`;
+  if (findDownBfdSession(view, route) !== undefined) return describeBfdDown(route);
   return hasUnsupportedFamily(view, route)
     ? `ovn-northd ${detectNorthdRelease(view).release} does not support a next hop of the other address family (${nexthop})`
     : `port ${port.name} has no IPv4 address from which to reach next hop ${nexthop}`;
