@@ -71,17 +71,18 @@ export async function drainGateway(
     const argv = suggestArgv("gateway", "undrain", chassis);
     return {
       edits: [buildEdit(zone.name, chassis, true, rows)],
-      changesOnlyPriorities: true,
       errors: findDrainErrors(session.deployment(), zone, chassis, isPlanned),
       warnings: [
         ...(isLate ? [] : findResetWarnings(zone, chassis, "draining the gateway again", isPlanned)),
         ...findMoveWarnings(zone, chassis, true, await listUnattachedPorts(session, zone, chassis)),
       ],
-      // A late round or a repeated drain rolls back only its own ports, because the earlier moves have succeeded.
-      reversal: hasGatewayDrainRecord(zone.view, chassis)
-        ? { argv }
-        : { argv, edit: buildEdit(zone.name, chassis, false), state: `${chassis} is not drained` },
-      awaitedPorts: listMovedPorts(zone, chassis),
+      gatewayDrain: {
+        // A late round or a repeated drain rolls back only its own ports, because the earlier moves have succeeded.
+        reversal: hasGatewayDrainRecord(zone.view, chassis)
+          ? { argv }
+          : { argv, edit: buildEdit(zone.name, chassis, false), state: `${chassis} is not drained` },
+        awaitedPorts: listMovedPorts(zone, chassis),
+      },
       scopes: listScopes(zone, chassis),
       findPendingReason: (deployment) =>
         describePendingDrain(deployment, zone.name, chassis, listWaivedZones(options.allow), isPlanned),
@@ -245,10 +246,11 @@ function buildUndrainRequest(
   const following = new Set(bindings.flatMap((bound) => (bound.chassis === chassis ? [] : bound.zone)));
   return {
     edits: [buildEdit(zone.name, chassis, false, rows)],
-    changesOnlyPriorities: true,
-    isUndo: true,
-    reversal: { argv: suggestArgv("gateway", "drain", chassis) },
-    awaitedPorts: listMovingPorts(zone, chassis, true),
+    gatewayDrain: {
+      isUndo: true,
+      reversal: { argv: suggestArgv("gateway", "drain", chassis) },
+      awaitedPorts: listMovingPorts(zone, chassis, true),
+    },
     warnings: [
       ...findResetWarnings(zone, chassis, "keeping the values that the other client set"),
       ...findMoveWarnings(zone, chassis, false),

@@ -77,9 +77,7 @@ async function runPipeline(
         const deployment = session.deployment();
         const { plan: current, expected } = await preparePlan(session, scoped, probe, moves, options);
         const isEquivalent =
-          approved &&
-          scoped.request.changesOnlyPriorities &&
-          matchesApprovedPlan(current, approved, deployment);
+          approved && scoped.request.gatewayDrain && matchesApprovedPlan(current, approved, deployment);
         const plan = isEquivalent ? { ...current, digest: approved.digest } : current;
         predictions.set(plan, expected);
         return plan;

@@ -106,7 +106,7 @@ function affectsAllDomains(
   request: ChangeRequest,
   edited: readonly EditedRow[],
 ): boolean {
-  if (request.changesOnlyPriorities || request.requiresPeers || request.retiredZones?.length) return true;
+  if (request.gatewayDrain || request.requiresPeers || request.retiredZones?.length) return true;
   if (!edited.every(isOwned) || hasSharedLimit(deployment) || mayBeMismatched(deployment)) return true;
   if (mayMoveOntoFault(deployment, edited)) return true;
   const tables: readonly string[] = [...TRANSIT_TABLES, ...DATAPATH_TABLES];

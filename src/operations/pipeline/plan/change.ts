@@ -75,12 +75,35 @@ export interface PortMove {
   readonly reverseArgv: readonly string[] | null;
 }
 
+/** The parts of a request that only `gateway drain` and `gateway undrain` have. */
+export interface GatewayDrainRequest {
+  /**
+   * Whether the change moves ports back to their gateway, as `gateway undrain` does. A peer that does not
+   * respond or a zone that runs from cron then causes only a warning. The move is never rolled back. Default:
+   * false.
+   */
+  readonly isUndo?: boolean;
+  /** Reverses the moves of ports. Default: the previous gateway settings of each port are restored. */
+  readonly reversal?: {
+    readonly argv: readonly string[];
+    /** The edit that a rollback commits. */
+    readonly edit?: DatabaseEdit;
+    /** The state after a rollback, such as `gw1 is not drained`. */
+    readonly state?: string;
+  };
+  /** The transit ports that an earlier run may have moved. The peers must confirm their gateways too. Default: none. */
+  readonly awaitedPorts?: readonly string[];
+}
+
 /** The change that a command requests. */
 export interface ChangeRequest {
   /** The transactions, in the order in which they are committed. */
   readonly edits: readonly DatabaseEdit[];
-  /** Whether the edits only change gateway priorities, so that a domain is unaffected unless one of its ports moves. */
-  readonly changesOnlyPriorities?: boolean;
+  /**
+   * Set for the drain or undrain of a gateway. Its edits only change gateway priorities, so a domain is unaffected
+   * unless one of its ports moves.
+   */
+  readonly gatewayDrain?: GatewayDrainRequest;
   /** Command-specific reasons to refuse the change. `--force` or their `waiver` overrides them. */
   readonly errors?: readonly Problem[];
   readonly warnings?: readonly Problem[];
@@ -101,22 +124,6 @@ export interface ChangeRequest {
    * without them. Default: none.
    */
   readonly isOptional?: (component: Component) => boolean;
-  /**
-   * Whether the change moves ports back to their gateway, as `gateway undrain` does. A peer that does not
-   * respond or a zone that runs from cron then causes only a warning. The move is never rolled back. Default:
-   * false.
-   */
-  readonly isUndo?: boolean;
-  /** Reverses the moves of ports. Default: the previous gateway settings of each port are restored. */
-  readonly reversal?: {
-    readonly argv: readonly string[];
-    /** The edit that a rollback commits. */
-    readonly edit?: DatabaseEdit;
-    /** The state after a rollback, such as `gw1 is not drained`. */
-    readonly state?: string;
-  };
-  /** The transit ports that an earlier run may have moved. The peers must confirm their gateways too. Default: none. */
-  readonly awaitedPorts?: readonly string[];
   /** The zones whose controllers must work after the change, even if they have no rows to write. */
   readonly awaitedControllers?: readonly string[];
   /**

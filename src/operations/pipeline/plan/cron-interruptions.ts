@@ -39,13 +39,13 @@ export async function findCronInterruptions(
   deployment: DeploymentState,
   scope: DomainSelector | null,
   { steps, paths, outcome }: ChangePlan,
-  { isOptional, changesOnlyPriorities, retiredZones }: ChangeRequest,
+  { isOptional, gatewayDrain, retiredZones }: ChangeRequest,
   faults: readonly Probed[],
 ): Promise<{ errors: Problem[]; warnings: Problem[] }> {
   const errors: Problem[] = [];
   const warnings: Problem[] = [];
   const zones = faults.flatMap(({ zone, runsFromCron }) => (runsFromCron ? zone : []));
-  if (outcome === null || zones.length === 0 || changesOnlyPriorities) return { errors, warnings };
+  if (outcome === null || zones.length === 0 || gatewayDrain) return { errors, warnings };
   const restrict = (state: DeploymentState) => (scope === null ? state : restrictToDomains(state, scope));
   const editing = new SimulatedDeployment(deployment, retiredZones);
   for (const { edit } of steps) await editing.apply(edit);

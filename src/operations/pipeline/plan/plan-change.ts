@@ -116,7 +116,7 @@ export async function planChange(
 
   // Routes that are up to date stay so when ports move, unless they depend on the gateways.
   const keepsRoutes =
-    request.changesOnlyPriorities &&
+    request.gatewayDrain &&
     !unchanged.differs &&
     ![...deployment.loadedZones.values()].some(({ view }) => usesUsableOnly(view));
   const reconcilers = RECONCILERS.filter(
@@ -178,8 +178,7 @@ export async function planChange(
   // has two misleading effects. It can hide a join until the undrain, which needs no waiver. It can also look
   // like a filter that separates tenants, so that the undrain itself would count as a join.
   const drained = listDrainedZones(before);
-  const mayHideJoin =
-    !request.changesOnlyPriorities && listDrainedZones(after).some((zone) => drained.includes(zone));
+  const mayHideJoin = !request.gatewayDrain && listDrainedZones(after).some((zone) => drained.includes(zone));
   if (
     paths !== null &&
     retiredZones.length === 0 &&
@@ -271,12 +270,9 @@ function selectAffectedDomains(
 }
 
 /** Checks whether a change has no other effect on forwarding than binding ports to other gateways. */
-function movesOnlyPorts(
-  { changesOnlyPriorities }: ChangeRequest,
-  { added, removed }: ForwardingDiff,
-): boolean {
+function movesOnlyPorts({ gatewayDrain }: ChangeRequest, { added, removed }: ForwardingDiff): boolean {
   return (
-    changesOnlyPriorities === true &&
+    gatewayDrain !== undefined &&
     [...added.values(), ...removed.values()].every(({ kind }) => kind === "gateway")
   );
 }

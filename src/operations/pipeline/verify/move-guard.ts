@@ -65,7 +65,7 @@ export class MoveGuard {
   async check(
     deployment: DeploymentState,
     { outcome }: ChangePlan,
-    { isUndo = false, requiresPeers }: ChangeRequest,
+    { gatewayDrain: { isUndo = false } = {}, requiresPeers }: ChangeRequest,
     faults: readonly Probed[],
   ): Promise<{ errors: Problem[]; warnings: Problem[]; faults: readonly Probed[] }> {
     const moves = outcome === null ? [] : listPortMoves(deployment, outcome.diff);
@@ -130,7 +130,7 @@ export class MoveGuard {
     signal: AbortSignal,
   ): Promise<NonNullable<VerificationFacts["move"]>> {
     const isOwn = this.#moves.size > 0;
-    const awaited = listPeers(await this.#session.refresh(), request.awaitedPorts ?? []);
+    const awaited = listPeers(await this.#session.refresh(), request.gatewayDrain?.awaitedPorts ?? []);
     const peers = [...new Set([...listMovePeers([...this.#moves.values()]), ...awaited])];
     if (peers.length > 0)
       this.#options.reporter?.onVerifying?.("the controllers of the peers have not confirmed the move");
@@ -147,7 +147,7 @@ export class MoveGuard {
       else findings.push({ zone, text: `the move is not confirmed: the peer's controller ${failure}` });
     }
     const lagging = [...failures.keys()].filter((zone) => !this.#waivedZones.includes(zone));
-    const gateways = isOwn && !request.isUndo ? this.#listNewGateways(request) : [];
+    const gateways = isOwn && !request.gatewayDrain?.isUndo ? this.#listNewGateways(request) : [];
     const underlayNotes = describeUntestedUnderlay(gateways);
     return { isOwn, lagging, findings, underlayNotes, ...(peers.length > 0 && { notes }) };
   }
@@ -165,7 +165,7 @@ export class MoveGuard {
       return [...new Set([...this.#previousUsers, ...lagging])];
     };
     // A zone that runs from cron is expected to follow later.
-    const mayRollBack = !request.isUndo && this.#cronZones.size === 0 && !signal.aborted;
+    const mayRollBack = !request.gatewayDrain?.isUndo && this.#cronZones.size === 0 && !signal.aborted;
     const canRollBack =
       mayRollBack &&
       (await listUsers()).length > 0 &&
@@ -177,7 +177,7 @@ export class MoveGuard {
 
   /** Restores the gateway settings without the writer lock, because traffic is being lost. */
   async rollBack(
-    { reversal }: ChangeRequest,
+    { gatewayDrain: { reversal } = {} }: ChangeRequest,
     facts: VerificationFacts,
     verifyReturn: (request: ChangeRequest) => Promise<Verification>,
   ): Promise<NonNullable<VerificationFacts["rollback"]>> {
@@ -284,8 +284,8 @@ export class MoveGuard {
   }
 
   /** Returns the gateways to which the ports have moved, as last seen in IC-SB. */
-  #listNewGateways({ awaitedPorts = [] }: ChangeRequest): string[] {
-    const ports = [...this.#moves.keys(), ...awaitedPorts];
+  #listNewGateways({ gatewayDrain }: ChangeRequest): string[] {
+    const ports = [...this.#moves.keys(), ...(gatewayDrain?.awaitedPorts ?? [])];
     return [...new Set(ports.flatMap((port) => this.#findNewGateway(port) ?? []))];
   }
 
@@ -302,7 +302,10 @@ export class MoveGuard {
   }
 
   /** Names the commands that move the ports back, with the waivers that they need. */
-  #describeReversal({ reversal }: ChangeRequest, lagging: readonly string[]): Problem[] {
+  #describeReversal(
+    { gatewayDrain: { reversal } = {} }: ChangeRequest,
+    lagging: readonly string[],
+  ): Problem[] {
     const waivers = [...lagging.map(getZoneWaiver), ...[...this.#cronZones].map(getCronWaiver)];
     const describe = (ports: readonly string[], argv: readonly string[] | null): Problem => ({
       zone: null,

@@ -58,7 +58,7 @@ test.each<[string, ChangeRequest, string[] | null]>([
     { edits: [PORT_EDIT, setOption("NB_Global", "NB_Global")] },
     null,
   ],
-  ["changed priorities", { edits: [PORT_EDIT], changesOnlyPriorities: true }, null],
+  ["changed priorities", { edits: [PORT_EDIT], gatewayDrain: {} }, null],
   ["required peers", { edits: [PORT_EDIT], requiresPeers: true }, null],
   ["a retired zone", { edits: [PORT_EDIT], retiredZones: ["az2"] }, null],
 ])("a request with %s is planned on the listed switches, or on all", async (_, request, switches) => {

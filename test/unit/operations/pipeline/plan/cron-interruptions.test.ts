@@ -45,7 +45,7 @@ test.each<[string, string, Partial<ChangeRequest>, object]>([
   [
     "the undrain of a gateway",
     "is not reported",
-    { changesOnlyPriorities: true, isUndo: true },
+    { gatewayDrain: { isUndo: true } },
     { errors: [], warnings: [] },
   ],
 ])("an interruption by %s %s", async (_, __, properties, expected) => {

@@ -134,14 +134,22 @@ describe("check", () => {
       SILENT,
     ],
     ["a silent peer if IC-SB did not have gw1", { liveness: SILENT_PEER, change: UNPUBLISHED_MOVE }, SILENT],
-    ["a silent peer during an undo", { liveness: SILENT_PEER, request: { isUndo: true } }, SILENT],
+    [
+      "a silent peer during an undo",
+      { liveness: SILENT_PEER, request: { gatewayDrain: { isUndo: true } } },
+      SILENT,
+    ],
     [
       "a silent peer in a dry run",
       { liveness: SILENT_PEER, options: { dryRun: true } },
       { ...SILENT, hints: [{ parts: expect.arrayContaining([{ option: "dryRun" }]) }] },
     ],
     ["cron if gw1 has failed", { change: MOVE, faults: [CRON_FAULT], liveness: FAILED_GW1 }, CRON],
-    ["cron during an undo", { change: MOVE, faults: [CRON_FAULT], request: { isUndo: true } }, CRON],
+    [
+      "cron during an undo",
+      { change: MOVE, faults: [CRON_FAULT], request: { gatewayDrain: { isUndo: true } } },
+      CRON,
+    ],
   ])("%s is a warning", async (_, scenario, risk) => {
     const { errors, warnings } = await createGuard(scenario).check();
     expect({ errors, warnings }).toEqual({ errors: [], warnings: [risk] });
@@ -198,7 +206,7 @@ describe("check", () => {
       { liveness: FAILED_GW1, change: MOVE_AND_ROUTE },
       [true, true, true, false, true],
     ],
-    ["an undo", { request: { isUndo: true } }, [true, true, true, false, true]],
+    ["an undo", { request: { gatewayDrain: { isUndo: true } } }, [true, true, true, false, true]],
   ])("%s requires only the components that protect its traffic", async (_, scenario, required) => {
     const { faults } = await createGuard({ change: MOVE, faults: FAULTS, ...scenario }).check();
     expect(faults.map(({ isRequired }) => isRequired)).toEqual(required);
@@ -219,7 +227,7 @@ describe("confirmInPeers", () => {
 
   test.each<[string, Scenario, object]>([
     ["a peer that responds", { live }, { notes: CONFIRMED, underlayNotes }],
-    ["an undo", { live, request: { isUndo: true } }, { notes: CONFIRMED }],
+    ["an undo", { live, request: { gatewayDrain: { isUndo: true } } }, { notes: CONFIRMED }],
     [
       "a silent peer",
       { live, liveness: SILENT_PEER },
@@ -250,7 +258,10 @@ describe("confirmInPeers", () => {
     ["verified", { lagging: [], findings: [], notes: CONFIRMED }, [{ awaitedGateways: ["gw3"] }]],
     ["pending", INCOMPLETE, []],
   ] as const)("reports the move of an earlier run whose rows are %s", async (result, expected, probes) => {
-    const { guard, request, scripted } = createGuard({ live, request: { awaitedPorts: ["ts1-az1"] } });
+    const { guard, request, scripted } = createGuard({
+      live,
+      request: { gatewayDrain: { awaitedPorts: ["ts1-az1"] } },
+    });
     expect(await guard.confirmInPeers(request, result, SIGNAL)).toEqual({
       isOwn: false,
       underlayNotes: [],
@@ -281,7 +292,7 @@ describe("assessRollback", () => {
     ],
     ["all zones have followed", { live: build([...PUBLISHED, follow]) }, [], false],
     ["gw1 has failed", { liveness: FAILED_GW1 }, ["az2"], false],
-    ["the move is an undo", { request: { isUndo: true } }, ["az2"], false],
+    ["the move is an undo", { request: { gatewayDrain: { isUndo: true } } }, ["az2"], false],
     ["az2 runs from cron", { faults: [CRON_FAULT] }, ["az2"], false],
   ])("finds the users of gw1 if %s", async (_, scenario, users, canRollBack) => {
     const fallback = await assess(scenario);
@@ -297,7 +308,7 @@ describe("assessRollback", () => {
     [{}, {}, /attach az1\/lr1 ts1 --gateway gw1:9 --gateway gw3:8$/],
     [{ faults: [CRON_FAULT] }, {}, /gw3:8 --allow cron-zone=az2$/],
     [
-      { request: { reversal: { argv: ["undrain"] } } },
+      { request: { gatewayDrain: { reversal: { argv: ["undrain"] } } } },
       LAGGING_PEER,
       /^undrain --allow unreachable-zone=az2$/,
     ],
@@ -315,7 +326,9 @@ const RESTORE: DatabaseEdit<"nb"> = {
   zone: "az1",
   fill: (txn) => void txn.insert("Logical_Router", { name: "restored" }),
 };
-const REVERSAL = { reversal: { argv: ["undrain"], edit: RESTORE, state: "gw1 is not drained" } };
+const REVERSAL = {
+  gatewayDrain: { reversal: { argv: ["undrain"], edit: RESTORE, state: "gw1 is not drained" } },
+};
 const restored = (use: string, state = "gw1 is not drained") =>
   `restored the gateway settings of port ts1-az1, because zone az2 ${use} gateway gw1; ${state}`;
 
