@@ -3,6 +3,7 @@
  * with each port that a platform adds to a transit switch or deletes.
  */
 
+import { findImpactGateway } from "#core/sync/impact/impact";
 import type { RowDescription } from "#core/sync/plan/index";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { getTable } from "#deployment/state/deployment-state";
@@ -26,12 +27,11 @@ export function matchesApprovedPlan(
       steps.flatMap(({ rows }) =>
         rows.filter(hasRow).map((row) => [row.uuid, getRowSignature(redactRow(row))]),
       ),
-      impact.flatMap(({ kind, effect, zone, items, text }): unknown[] => {
-        // The text starts with the number of ports, and ends with the gateway.
-        const ports = items.filter((name) => hasPort(zone, name));
-        return kind === "gateway"
-          ? ports.map((port) => [effect, port, text.split(" ").at(-1)])
-          : [text, items];
+      impact.flatMap((entry): unknown[] => {
+        const { kind, effect, zone, items, text } = entry;
+        if (kind !== "gateway") return [text, items];
+        const gateway = findImpactGateway(entry, plan.impact);
+        return items.filter((port) => hasPort(zone, port)).map((port) => [effect, port, gateway]);
       }),
       // The moved paths follow from the moved ports, and include those from new routers on the same switch.
       paths.flatMap(({ effect, sets }) => (effect === "moved" ? [] : [effect, sets])),
