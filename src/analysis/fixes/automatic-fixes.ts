@@ -22,7 +22,7 @@ import type {
 } from "#core/schema/nb";
 import type { Chassis } from "#core/schema/sb";
 import type { Fix } from "#core/util/problem";
-import { ATTACHMENT_CONDITION, icSbctlFix, nbctlFix, sbctlFix } from "./fixes.ts";
+import { icSbctlFix, nbctlFix, sbctlFix } from "./fixes.ts";
 import type { NbWrite } from "./nb-writes.ts";
 import { changeElement, nbCommand } from "./nb-writes.ts";
 
@@ -33,15 +33,17 @@ import { changeElement, nbCommand } from "./nb-writes.ts";
 const EDIT = Symbol("edit");
 
 interface AutomaticFix extends Fix {
-  readonly [EDIT]?: DatabaseEdit;
+  /** `condition` is the one with which the command was built. The validation of the change checks it. */
+  readonly [EDIT]?: { readonly edit: DatabaseEdit; readonly condition: string | undefined };
 }
 
 /**
  * Returns the edits that fix a finding. Returns an empty list if any command in the fix must be run manually.
  */
 export function listFixEdits(fix: readonly AutomaticFix[]): DatabaseEdit[] {
-  const edits = fix.flatMap(({ condition, [EDIT]: edit }) =>
-    condition === undefined || condition === ATTACHMENT_CONDITION ? (edit ?? []) : [],
+  // Only the operator can confirm a condition that a check has added.
+  const edits = fix.flatMap(({ condition, [EDIT]: built }) =>
+    built !== undefined && condition === built.condition ? built.edit : [],
   );
   return edits.length === fix.length ? edits : [];
 }
@@ -59,7 +61,7 @@ export function requireReviewOfPlaceholders(fix: AutomaticFix): Fix {
 }
 
 function withEdit(command: Fix, edit: DatabaseEdit): AutomaticFix {
-  return { ...command, [EDIT]: edit };
+  return { ...command, [EDIT]: { edit, condition: command.condition } };
 }
 
 function buildNbFix(zone: string, write: NbWrite, fill: (txn: Transaction<Schemas["nb"]>) => void): Fix {

@@ -18,6 +18,10 @@ export function undoFix(zone: string | null, writes: readonly NbWrite[]): Fix {
   return { zone, argv: formatNbctlArgv(sorted), condition: UNDO_CONDITION };
 }
 
+/**
+ * Checks whether `undoFix` has built a command. The condition is its only mark in the JSON results of a monitor, from
+ * which `status` selects the next steps.
+ */
 export function isUndoFix({ condition }: Fix): boolean {
   return condition === UNDO_CONDITION;
 }

@@ -50,7 +50,7 @@ test.each<[string, DeploymentStatus, unknown[]]>([
   ],
   [
     "a loss with only a mute, and a fault with a fix",
-    withZones({ ...fault("IC1"), fix: [muteFix("IC1")] }, fault("IC2")),
+    withZones({ ...fault("IC1"), fix: [{ ...muteFix("IC1"), condition: "any wording" }] }, fault("IC2")),
     ["for az2 (IC2): 1", "for az1 (IC1): 1"],
   ],
   ["a long and a short fix", withZones(fault("IC1", 4), fault("IC2")), ["for az2 (IC2): 1"]],
