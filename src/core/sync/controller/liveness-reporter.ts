@@ -15,7 +15,6 @@ import {
 import { hasBehavior } from "#core/model/releases/releases";
 import { getOrCreate } from "#core/util/maps";
 import type { ControllerView } from "../plan/controller-view.ts";
-import { WRITE_CONFLICT_MESSAGE } from "../scheduler/index.ts";
 import { CertificateFile } from "./certificate-file.ts";
 import { ChallengeResponder } from "./challenge-responder.ts";
 import { EchoProbe } from "./echo-probe.ts";
@@ -210,7 +209,7 @@ export class LivenessReporter {
     for (const name of DATABASE_NAMES) this.#echoProbes[name].check();
     const problems = this.#host.locks.holdsZoneLock ? this.#findProblems() : [];
     this.#isLoadingSlowly = isOnlyLoading(problems);
-    const conflict = this.#host.scheduler.problems.find(({ text }) => text === WRITE_CONFLICT_MESSAGE);
+    const conflict = this.#host.scheduler.problems.find(({ isWriteConflict }) => isWriteConflict);
     this.#writeConflict = conflict?.name ?? null;
     for (const key of new Set(problems.filter(({ kind }) => kind !== "loading").map(({ key }) => key)))
       this.#track(key).checks++;

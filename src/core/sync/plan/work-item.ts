@@ -50,6 +50,8 @@ export interface WorkItemProblem {
   readonly name: string;
   /** The error message. */
   readonly text: string;
+  /** @internal Set if another client keeps reverting the item's writes, unless that is a zone with the same name. */
+  readonly isWriteConflict?: true;
 }
 
 /**

@@ -1,5 +1,4 @@
 /** Decides when each work item is planned and which items share a transaction. */
 
 export { computeBackoffMs } from "./backoff-queue.ts";
-export { WRITE_CONFLICT_MESSAGE } from "./problem-reporter.ts";
 export { Scheduler } from "./scheduler.ts";

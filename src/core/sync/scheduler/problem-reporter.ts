@@ -41,7 +41,7 @@ export class ProblemReporter {
    */
   report(items: readonly WorkItemState[], text: string): void {
     const firstNew = items.find((item) => !isSameProblem(item.problem, text));
-    for (const item of items) this.#assignProblem(item, text);
+    for (const item of items) this.#assignProblem(item, { text });
     if (firstNew?.problem) this.#onProblem(firstNew.problem);
   }
 
@@ -54,7 +54,7 @@ export class ProblemReporter {
   reportWriteConflict(items: readonly WorkItemState[], database: DatabaseName, now: number): void {
     const duplicateZone = database === "icSb" ? this.#duplicateZoneDetector.describe(now) : null;
     this.#sawDuplicateZoneConflict ||= duplicateZone !== null;
-    for (const item of items) this.#assignProblem(item, duplicateZone ?? WRITE_CONFLICT_MESSAGE);
+    for (const item of items) this.#assignConflict(item, duplicateZone);
     const reported =
       duplicateZone === null ? items.find((item) => this.#damper.isFirstDelay(item, database)) : items[0];
     if (!reported?.problem || (duplicateZone !== null && now < this.#nextDuplicateZoneLogAt)) return;
@@ -67,8 +67,7 @@ export class ProblemReporter {
    * already reported after the commit.
    */
   markWriteConflict(item: WorkItemState, now: number): void {
-    if (item.problem === null)
-      this.#assignProblem(item, this.#duplicateZoneDetector.describe(now) ?? WRITE_CONFLICT_MESSAGE);
+    if (item.problem === null) this.#assignConflict(item, this.#duplicateZoneDetector.describe(now));
   }
 
   /** Checks whether another deployment with this zone's name keeps reverting writes. */
@@ -83,8 +82,17 @@ export class ProblemReporter {
     this.#nextDuplicateZoneLogAt = Number.NEGATIVE_INFINITY;
   }
 
-  #assignProblem(item: WorkItemState, text: string): void {
-    setProblem(item, { item, name: formatWorkItemName(item, this.#view), text });
+  #assignConflict(item: WorkItemState, duplicateZone: string | null): void {
+    this.#assignProblem(
+      item,
+      duplicateZone === null
+        ? { text: WRITE_CONFLICT_MESSAGE, isWriteConflict: true }
+        : { text: duplicateZone },
+    );
+  }
+
+  #assignProblem(item: WorkItemState, problem: Omit<WorkItemProblem, "item" | "name">): void {
+    setProblem(item, { item, name: formatWorkItemName(item, this.#view), ...problem });
   }
 }
 

@@ -105,6 +105,7 @@ test.each([
     for (let i = 0; i < writes; i++) damper.recordCommit(item, database, [write], 0, 1);
     reporter.reportWriteConflict([item], database, 0);
     expect(item.problem?.text).toEqual(database === "icSb" ? DUPLICATE : WRITE_CONFLICT_MESSAGE);
+    expect(item.problem?.isWriteConflict ?? false).toBe(database !== "icSb");
     expect(reporter.hasDuplicateZoneConflict(0)).toBe(expected);
   },
 );
