@@ -204,7 +204,7 @@ function compareRow(loss: LossContext, zone: string, ref: DecidingRow): ChangedR
   const match = holder.row?.match;
   const isNamedByMatch = typeof match === "string" && match !== "" && ref.name.endsWith(match);
   const text = `${ref.table} ${isNamedByMatch ? JSON.stringify(match) : ref.name} was ${change}`;
-  const values = changes ?? all.filter(({ label }) => label !== "match" || !isNamedByMatch);
+  const values = changes ?? all.filter(({ column }) => column !== "match" || !isNamedByMatch);
   const row = now && createRef(ref.table, now._uuid, ref.name);
   return [{ zone, key, text, values, ...(row && { row, undo: listUndoWrites(loss, zones, row, changes) }) }];
 }

@@ -51,8 +51,10 @@ export function listValueChanges(
     const [before, after] = [indexValues(old?.[name]), indexValues(now?.[name])];
     const follow = ({ rows }: LoadedZone, value: Atom) =>
       type.refTable === null ? undefined : getTable(rows.nb, type.refTable).get(String(value));
+    const resolve = (zone: LoadedZone, value: Atom | undefined) =>
+      typeof value === "string" ? (follow(zone, value)?.name ?? value) : value;
     const format = (zone: LoadedZone, value: Atom | undefined) =>
-      typeof value === "string" ? JSON.stringify(follow(zone, value)?.name ?? value) : `${value ?? "unset"}`;
+      typeof value === "string" ? JSON.stringify(resolve(zone, value)) : `${value ?? "unset"}`;
     return [...new Set([...before.keys(), ...after.keys()])].flatMap((key): ValueChange | [] => {
       const [from, to] = [before.get(key), after.get(key)];
       // A support bundle does not show whether a secret has changed.
@@ -62,7 +64,10 @@ export function listValueChanges(
       const text = from === undefined ? newText : oldText;
       const change = { column: name, label, key, from, to, text };
       // An empty string and 0 are the defaults, which would only lengthen the description of a whole row.
-      if (!old || !now) return text === '""' || text === "0" ? [] : { ...change, undo: undefined };
+      if (!old || !now) {
+        const shown = from === undefined ? resolve(zones[1], to) : resolve(zones[0], from);
+        return shown === "" || shown === 0 || shown === 0n ? [] : { ...change, undo: undefined };
+      }
       const isDangling = type.refTable !== null && from !== undefined && !follow(zones[1], from);
       const undo = isDangling ? undefined : restoreValue(table, now._uuid, column, key, from);
       const entries = kind === "map" ? describeChangedEntries(from, to) : undefined;

@@ -44,7 +44,7 @@ import {
 } from "#deployment/state/controller-release";
 import type { LoadedZone } from "#deployment/state/deployment-state";
 
-type Change = Omit<RowDescription, "database">;
+type Change = Omit<RowDescription, "database"> & { readonly reconciler?: string };
 
 /** A kind of database change that a controller makes only if it has a certain behavior. */
 interface Difference {
@@ -53,9 +53,9 @@ interface Difference {
 }
 
 const isPlannedBy =
-  (reconciler: string) =>
-  ({ why }: Change) =>
-    why?.startsWith(`${reconciler}:`) === true;
+  (name: string) =>
+  ({ reconciler }: Change) =>
+    reconciler === name;
 
 const DIFFERENCES: readonly Difference[] = [
   { behavior: "service-monitors", matches: isPlannedBy("service-monitors") },

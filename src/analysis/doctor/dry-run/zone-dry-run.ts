@@ -26,6 +26,8 @@ export interface RejectionGroup {
 /** A row change that the controller would make. */
 export interface PlannedRowChange extends Omit<RowDescription, "database"> {
   readonly database: DatabaseName;
+  /** The name of the reconciler that plans the change. */
+  readonly reconciler: string;
   /** Whether only the holder of the IC-SB lock makes the change. */
   readonly needsLeader: boolean;
 }
@@ -81,6 +83,7 @@ export function dryRunZone(zone: LoadedZone): ZoneDryRun {
         ...row,
         name: normalizeRouteName(row.name),
         database: transaction.database,
+        reconciler: part.item.reconciler.name,
         needsLeader,
       }));
     }),

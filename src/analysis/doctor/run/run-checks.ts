@@ -61,7 +61,6 @@ import {
   listUnknownDomains,
   listUnknownLosses,
   listUnreadDatabases,
-  SCOPE_REASON,
 } from "./skipped-checks.ts";
 import { selectSupportedFixes } from "./supported-fixes.ts";
 
@@ -171,7 +170,7 @@ export function* inspectInSteps(
     }
   };
   const selected = new Set(checks.map(({ code }) => code));
-  const { skip, listSkipped } = createSkipRecorder(selected);
+  const { skip, skipForScope, listSkipped } = createSkipRecorder(selected);
   const planned = new Map<ZoneState, ZoneDryRun>();
   const getZonePlan = (zone: LoadedZone) =>
     getOrCreate(planned, zone, () => putOverdueFirst(zone.name, dryRuns.get(zone), overdue));
@@ -187,8 +186,7 @@ export function* inspectInSteps(
     const away = requires === "inferred-ic" ? undefined : findUnreachableIcDatabase(deployment, requires);
     const input = requires === "inferred-ic" ? inferIcDatabases(deployment) : deployment;
     if (away !== undefined) skip(check, null, describeUnreachable(away), true);
-    else if (check.needsAllDomains === true && deployment.scope !== null)
-      skip(check, null, SCOPE_REASON, false);
+    else if (check.needsAllDomains === true && deployment.scope !== null) skipForScope(check);
     else if (isDeploymentCheck(check)) {
       const reason = check.skipReason?.(deployment) ?? null;
       if (reason === null) collect(check, check.find(input, rawDeployment, comparison));

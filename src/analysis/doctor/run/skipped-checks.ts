@@ -36,8 +36,13 @@ export interface SkippedChecks {
   readonly checks: readonly CheckCode[];
 }
 
-/** @internal The reason to skip a check that sets `needsAllDomains`. */
-export const SCOPE_REASON = "only some routing domains are selected";
+/** Marks the checks that were skipped because they set `needsAllDomains`. It is a symbol, so that JSON output omits it. */
+const NEEDS_ALL_DOMAINS = Symbol("needs all domains");
+
+/** @internal Checks whether checks were skipped because only some routing domains are selected. */
+export function isSkippedForScope(skipped: SkippedChecks): boolean {
+  return NEEDS_ALL_DOMAINS in skipped;
+}
 
 /** @internal The reason to skip the checks of a zone whose name is not unique. */
 export const DUPLICATE_NAME_REASON = `another deployment has the same zone name (${registry.duplicateZoneName.code}), so the owner of its IC-SB rows cannot be determined`;
@@ -45,17 +50,20 @@ export const DUPLICATE_NAME_REASON = `another deployment has the same zone name 
 /** @internal Groups the skipped checks by zone and reason. Checks that are not selected are omitted. */
 export function createSkipRecorder(selected: ReadonlySet<CheckCode>) {
   const groups = new Map<string, SkippedChecks & { readonly checks: CheckCode[] }>();
-  const skip = ({ code }: DoctorCheck, zone: string | null, reason: string, failed: boolean) => {
+  const skip = ({ code }: DoctorCheck, zone: string | null, reason: string, failed: boolean, marks = {}) => {
     if (!selected.has(code)) return;
     const group = getOrCreate(groups, `${zone ?? ""}\n${reason}`, () => ({
       zone,
       reason,
       failed,
       checks: [],
+      ...marks,
     }));
     if (!group.checks.includes(code)) group.checks.push(code);
   };
-  return { skip, listSkipped: (): SkippedChecks[] => [...groups.values()] };
+  const skipForScope = (check: DoctorCheck) =>
+    skip(check, null, "only some routing domains are selected", false, { [NEEDS_ALL_DOMAINS]: true });
+  return { skip, skipForScope, listSkipped: (): SkippedChecks[] => [...groups.values()] };
 }
 
 /** @internal Returns the first of the given IC databases that is unavailable. */

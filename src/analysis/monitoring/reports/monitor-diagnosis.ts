@@ -4,7 +4,7 @@ import { describeIcOutage } from "#analysis/doctor/facts/zones/zone-liveness";
 import type { MutedDiagnosis, SkippedChecks } from "#analysis/doctor/index";
 import { applyMutes, DOCTOR_CHECKS } from "#analysis/doctor/index";
 import { compareFindings } from "#analysis/doctor/run/run-checks";
-import { listUnknownLosses, SCOPE_REASON } from "#analysis/doctor/run/skipped-checks";
+import { isSkippedForScope, listUnknownLosses } from "#analysis/doctor/run/skipped-checks";
 import type { PathGroup } from "#analysis/paths/paths";
 import { countByGrade, countByVerdict } from "#analysis/paths/summary";
 import { countAssertions } from "#analysis/reachability/index";
@@ -83,8 +83,9 @@ export function buildMonitorDiagnosis(
 
 /** Combines the entries of the shards. A check that a shard skips because of its scope has run on the whole deployment. */
 function uniteSkippedChecks({ zones }: DeploymentState, skipped: readonly SkippedChecks[]): SkippedChecks[] {
-  const groups = groupByKeys(skipped, ({ zone, transit, tag, reason }) =>
-    reason === SCOPE_REASON ? [] : [JSON.stringify({ zone, transit, tag, reason })],
+  const groups = groupByKeys(
+    skipped.filter((gap) => !isSkippedForScope(gap)),
+    ({ zone, transit, tag, reason }) => [JSON.stringify({ zone, transit, tag, reason })],
   );
   return [...groups.values()].flatMap((group) =>
     group.slice(0, 1).map((gap) => ({

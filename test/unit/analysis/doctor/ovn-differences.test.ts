@@ -109,7 +109,7 @@ const declareRouterPort = (chassis: string) => (f: Fixture) =>
   combine(addTransitRouterPort)(f).set("ic.nb", "Transit_Router_Port", "tr1-a", { chassis });
 const CREATE_ROUTER_PORT = insert("Logical_Router_Port", {}, "tr1-a");
 const CREATE_SWITCH_PORT = insert("Logical_Switch_Port", {}, "ts1-az1");
-const byPortReconciler = (change: Change) => ({ ...change, why: "transit-router-ports: changed" });
+const byPortReconciler = (change: Change) => ({ ...change, reconciler: "transit-router-ports" });
 
 test.each<[string, "makes" | "omits", string, Change, (fixture: Fixture) => Fixture]>([
   [
