@@ -132,7 +132,7 @@ async function requireAdministrator({ database, remote, listeners }: RbacState):
         {
           parts: [
             "pass an unrestricted remote, such as the server's Unix socket, with ",
-            { option: database.label === "IC-NB" ? "icNb" : "icSb" },
+            { option: database.kind },
           ],
         },
       ],

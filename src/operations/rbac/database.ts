@@ -74,7 +74,7 @@ export class IcDatabase {
   readonly label: "IC-NB" | "IC-SB";
   readonly globalTable: string;
   readonly endpoint: DatabaseEndpoint;
-  readonly #database: "icNb" | "icSb";
+  readonly kind: "icNb" | "icSb";
   readonly #connection: RbacConnection;
 
   constructor(database: "icNb" | "icSb", connection: RbacConnection) {
@@ -82,7 +82,7 @@ export class IcDatabase {
     this.label = database === "icNb" ? "IC-NB" : "IC-SB";
     this.globalTable = database === "icNb" ? "IC_NB_Global" : "IC_SB_Global";
     this.endpoint = connection.endpoints[database];
-    this.#database = database;
+    this.kind = database;
     this.#connection = connection;
   }
 
@@ -150,7 +150,7 @@ export class IcDatabase {
   #connect<T>(verb: string, work: (request: Request, session: Session) => Promise<T>): Promise<T> {
     const { timeout } = this.#connection;
     return withPool(this.#connection, async (pool) => {
-      const servers = pool.getServers(this.#database, this.endpoint);
+      const servers = pool.getServers(this.kind, this.endpoint);
       const split = await checkForSplit(servers, timeout);
       if (split !== null) throw split;
       try {

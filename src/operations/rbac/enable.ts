@@ -98,7 +98,7 @@ export async function enableRbac(
     throw new ProblemError(`invalid listener "${invalid}": expected pssl:PORT[:IP]`, {
       code: "invalid-argument",
     });
-  const getTarget = ({ label }: IcDatabase) => (label === "IC-NB" ? icNbListen : icSbListen);
+  const getTarget = ({ kind }: IcDatabase) => (kind === "icNb" ? icNbListen : icSbListen);
   const getFile = (label: string) => schemas.locate(`ovn-${label.toLowerCase()}-rbac.ovsschema`);
   const plan = async (states: readonly RbacState[]): Promise<RbacSteps> => {
     requireConvertedDatabases(states, schemas, getFile);
