@@ -1,4 +1,5 @@
 /** Finds the addresses that a change of a transit switch's subnets would leave behind. */
+
 import type { Transaction } from "ovsdb-client-ts";
 import type { Schemas, ZoneView } from "#core/model/index";
 import {
@@ -14,7 +15,7 @@ import { hostKey, hostKeys } from "#core/net/port-addresses";
 import type { Address, Prefix } from "#core/net/prefix";
 import { clearHostBits, formatAddress, formatPrefix, parseNexthop } from "#core/net/prefix";
 import { parseVip } from "#core/net/vips";
-import { CREATOR_KEY, TRANSIT_SWITCH_PORT_OPTION, WITHDRAWN_KEY } from "#core/schema/keys/index";
+import { CREATOR_KEY, WITHDRAWN_KEY } from "#core/schema/keys/index";
 import type { LogicalRouter } from "#core/schema/nb";
 import { selectDistinct } from "#core/util/group-by";
 import { compareNatural } from "#core/util/natural-order";
@@ -25,6 +26,7 @@ import {
   findConnectedRouterPort,
   findZoneByUuid,
 } from "#deployment/ports/resolved-ports";
+import { isUndeclaredVmPort } from "#deployment/ports/switch-links";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isLoaded } from "#deployment/state/deployment-state";
 import type { ZoneRequest } from "./apply-zone.ts";
@@ -139,7 +141,7 @@ class AddressInventory {
     const routers = new Map<string, AttachedRouter>();
     for (const { name: zone, view } of loadedZones.values())
       for (const port of listTransitSwitchPorts(view, name)) {
-        if (port.type === "" && !TRANSIT_SWITCH_PORT_OPTION.has(port))
+        if (isUndeclaredVmPort(port))
           ports.push({
             zone,
             subject: `port ${port.name}`,
