@@ -43,7 +43,7 @@ export function formatCommandHint(hint: Hint): string {
   return formatHint(hint, formatFlag);
 }
 
-/** A problem in the JSON output of a command that writes. See `changeProblems` in json-schema/common.json. */
+/** A problem in the JSON output of a command that writes. See `changeFindings` in json-schema/common.json. */
 export interface ProblemJson extends Pick<Problem, "zone" | "text" | "code" | "waiver"> {
   /** All hints of the problem, separated by semicolons. */
   readonly hint?: string;
