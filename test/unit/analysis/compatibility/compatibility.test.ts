@@ -4,11 +4,13 @@ import { expect, test } from "vitest";
 import { planUpgrade } from "#analysis/compatibility/upgrade-plan";
 import { datapathKeysLimited, releaseIncompatible } from "#analysis/doctor/checks/registry";
 import { runChecks } from "#analysis/doctor/index";
+import { createLagId } from "#core/model/diagnostics/faults";
 import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { planChange } from "#operations/pipeline/plan/plan-change";
 import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
+import { setRelease } from "#test/harness/analysis/fixture-mutations";
 import { limitKeysAfterUpgrade, loseLearnedRoutes } from "../doctor/cases/releases.ts";
 
 const runOvn = (az1: string, az2: string) =>
@@ -143,4 +145,20 @@ test("a transit router port under OVN's controller 24.03 also reports ovn-northd
   expect(diagnose(addTransitRouter(runOvn("24.03.9", "26.03.1"), "gw1").dumps)).toContain(
     "error IC0220:az1/remote-router-ports",
   );
+});
+
+test.each([
+  ["OVN's", true],
+  ["this project's", false],
+])("an old ovn-northd explains the pending changes of %s controller: %s", (_, isOvn) => {
+  const fixture = addTransitRouter(new DeploymentFixture(), "gw1");
+  if (isOvn) fixture.runOvnController("az1", "24.09.3");
+  else setRelease(1, "24.09.3")(fixture);
+  const deployment = new DeploymentState(fixture.dumps);
+  const findings = [...releaseIncompatible.find(deployment)];
+  expect(findings.find(({ key }) => key[0] === "remote-router-ports")).toMatchObject({
+    zone: "az1",
+    severity: "error",
+    faults: isOvn ? [createLagId("az1")] : [],
+  });
 });

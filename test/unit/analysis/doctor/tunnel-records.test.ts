@@ -8,6 +8,7 @@ import { listGateways } from "#analysis/status/gateways";
 import { computeStatus } from "#analysis/status/status";
 import { summarizeStatus } from "#analysis/status/verdict";
 import { buildTopology } from "#analysis/topology/build-topology";
+import { listObservedFaults } from "#analysis/trace/index";
 import { DRAIN_PRIORITY_KEY, SAVED_PRIORITY_KEY } from "#core/schema/keys/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { findDownTunnelWarnings } from "#operations/pipeline/plan/attachment-warnings";
@@ -288,3 +289,20 @@ test("a change gets a warning only if it starts to use a tunnel that is down", (
   ]);
   expect(findDownTunnelWarnings(after, after)).toEqual([]);
 });
+
+test.each([
+  [["nb"], null],
+  [["nb", "sb"], "az2"],
+] as const)(
+  "if %j of the far zone cannot be read, the suspect of a tunnel that is down is %s",
+  (unread, suspect) => {
+    const { dumps } = combine(CUT)(createDeploymentWithVms());
+    const failures = Object.fromEntries(
+      unread.map((database) => [database, { database, remote: "unix:az2", reason: "no server" }]),
+    );
+    const zones = dumps.zones.map((zone, i) => (i === 1 ? { ...zone, ...failures } : zone));
+    expect(listObservedFaults(new DeploymentState({ ...dumps, zones }))).toMatchObject([
+      { kind: "tunnel-down", zone: suspect },
+    ]);
+  },
+);

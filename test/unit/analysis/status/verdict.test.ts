@@ -17,6 +17,7 @@ const UNKNOWN = { state: "unknown" } as const;
 const PEER = { state: "peer", mode: "peer" } as const;
 const UNATTACHED = { mode: "unattached" } as const;
 const contact = { zone: "az2", message: "check the controller" };
+const suspect = (...ends: number[]) => ({ ...FAILED, suspectZones: ends.map((n) => `az${n}`) });
 const withPaths = (counts: object) => ({ ...HEALTHY, paths: { ...requireValue(HEALTHY.paths), ...counts } });
 
 test.each<[string, DeploymentStatus]>([
@@ -49,6 +50,12 @@ test.each<[string, DeploymentStatus]>([
       { state: "degraded", reason: "paths-broken" },
     ),
   ],
+  ["The connection between az1 and az2 has failed", withZones(suspect(1, 2), suspect(1, 2), {})],
+  [
+    "Several connections between az1, az2, az3 have failed",
+    withZones(suspect(1, 2), suspect(1, 2), suspect(2, 3)),
+  ],
+  ["az1, az2, az3 have failed", withZones(suspect(1, 2), suspect(1, 2), FAILED, {})],
   ["The IC databases have an error", withIc(FAILED)],
   [
     "The IC databases are degraded (redundancy lost)",

@@ -159,6 +159,22 @@ test("a dismissed entry does not return in a selection from a state without obse
   );
 });
 
+test("an entry that is dismissed without a warning does not return in a state with fewer zones", () => {
+  const deployment = build([NO_REPLY, disablePort(2)]);
+  const listInAz1 = ({ dumps, rows }: DeploymentState) =>
+    listObservedFaults(
+      new DeploymentState(
+        { ...dumps, zones: dumps.zones.slice(0, 1) },
+        { ...rows, zones: rows.zones.slice(0, 1) },
+      ),
+    );
+  expect(listObservedFaults(deployment)).toEqual([]);
+  expect(listInAz1(deployment)).toMatchObject([{ kind: "tunnel-down" }]);
+  const omitted = omitObservedFaults(deployment);
+  expect(listInAz1(omitted)).toEqual([]);
+  expect(omitObservedFaults(omitted)).toBe(omitted);
+});
+
 test("a monitor dismisses an entry in all shards and selections, until one tenant's probes pass", () => {
   const drop = (...tenants: number[]) =>
     build([NO_REPLY, ...tenants.map((tenant) => dropReplies(tenant))], buildTenantFixture(6));
