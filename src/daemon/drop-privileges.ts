@@ -2,8 +2,8 @@
 import { execFileSync } from "node:child_process";
 import { fchownSync } from "node:fs";
 import { getErrno } from "#core/util/system-error";
+import { DaemonError } from "./daemon-error.ts";
 import { isSingleLinkRegularFile } from "./safe-open.ts";
-import { DaemonError } from "./startup.ts";
 
 /** The IDs under which a process runs. */
 export interface UserIds {

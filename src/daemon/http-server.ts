@@ -13,8 +13,8 @@ import type { Server, Socket } from "node:net";
 import { createServer, isIP } from "node:net";
 import { hostname } from "node:os";
 import type { Duplex } from "node:stream";
+import { DaemonError } from "./daemon-error.ts";
 import { acceptOneRequest } from "./http-connection.ts";
-import { DaemonError } from "./startup.ts";
 import { strerror } from "./unixctl-client.ts";
 
 /** A GET or HEAD request for an allowed host. */

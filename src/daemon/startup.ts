@@ -2,22 +2,12 @@
 
 import { accessSync, constants, existsSync } from "node:fs";
 import { dirname } from "node:path";
-import type { ProblemErrorOptions } from "#core/util/problem";
-import { ProblemError } from "#core/util/problem";
 import { KOFFI_INSTALL_HINT, loadSyscalls } from "#platform/system-calls-koffi";
+import { DaemonError } from "./daemon-error.ts";
 import { Pidfile, PidfileHeldError } from "./pidfile.ts";
 import { strerror } from "./unixctl-client.ts";
 import type { UnixctlCommand } from "./unixctl-server.ts";
 import { UnixctlServer } from "./unixctl-server.ts";
-
-/** Thrown if a daemon cannot start. The message is user-facing. */
-export class DaemonError extends ProblemError {
-  override readonly name = "DaemonError";
-
-  constructor(message: string, options: Omit<ProblemErrorOptions, "code"> = {}) {
-    super(message, { ...options, code: "failed" });
-  }
-}
 
 /**
  * Writes and locks a pidfile.

@@ -1,7 +1,7 @@
 /** Reads the token of a monitor's web UI and API from a file. */
 import { INPUT_LIMITS, readTextFile } from "ovsdb-client-ts/internal";
 import { describeErrno } from "#core/util/system-error";
-import { DaemonError } from "#daemon/startup";
+import { DaemonError } from "#daemon/daemon-error";
 
 /** Minimum length of an authentication token. Shorter tokens are vulnerable to brute-force attacks. */
 const MIN_TOKEN_LENGTH = 16;
