@@ -4,7 +4,7 @@ import { existsSync } from "node:fs";
 import { homedir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import type { TlsOptions } from "ovsdb-client-ts";
-import { INPUT_LIMITS, readTextFile } from "ovsdb-client-ts/internal";
+import { INPUT_LIMITS, isJsonObject, readTextFile } from "ovsdb-client-ts/internal";
 import { parse, TomlError } from "smol-toml";
 import type { Environment } from "../util/default-remotes.ts";
 import { getInstallPrefix, resolveRemotePaths } from "../util/default-remotes.ts";
@@ -192,8 +192,7 @@ class ConfigParser {
   }
 
   #expectTable(where: string, value: unknown): TomlTable {
-    if (typeof value !== "object" || value === null || Array.isArray(value) || value instanceof Date)
-      throw new ConfigError(`${where} must be a table`);
+    if (!isJsonObject(value) || value instanceof Date) throw new ConfigError(`${where} must be a table`);
     return { ...value };
   }
 

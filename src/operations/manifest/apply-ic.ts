@@ -1,5 +1,6 @@
 /** Plans the IC-NB edits for manifests: global options, transit switches, transit routers and their ports. */
 import type { AnyRow, Transaction } from "ovsdb-client-ts";
+import { isJsonObject } from "ovsdb-client-ts/internal";
 import type { Schemas } from "#core/model/index";
 import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import { PreconditionError } from "#core/model/tables/database-edit";
@@ -175,7 +176,7 @@ export function selectMapColumns(columns: PortColumns | null): DeclaredKeys {
 }
 
 function isMap(value: PortColumns[string]): value is KeyValues {
-  return typeof value === "object" && !Array.isArray(value);
+  return isJsonObject(value);
 }
 
 function listPorts(txn: AnyTransaction, portTable: string, transit: AnyRow): AnyRow[] {

@@ -2,6 +2,7 @@
 
 import type { OvsSchema } from "ovsdb-client-ts";
 import { parseSchema, SchemaError } from "ovsdb-client-ts";
+import { isJsonObject } from "ovsdb-client-ts/internal";
 import { extendSchema, RBAC_POLICIES } from "#core/model/rbac/index";
 import { compareNatural } from "#core/util/natural-order";
 import { ProblemError } from "#core/util/problem";
@@ -15,7 +16,7 @@ export function requireSchema(json: unknown): OvsSchema {
 /** Formats an `.ovsschema` file. Keys are sorted, because the server sends them in no particular order. */
 export function formatSchemaFile(schema: OvsSchema): string {
   const sortKeys = (_key: string, value: unknown) =>
-    typeof value === "object" && value !== null && !Array.isArray(value)
+    isJsonObject(value)
       ? Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)))
       : value;
   return `${JSON.stringify(schema, sortKeys, 2)}\n`;

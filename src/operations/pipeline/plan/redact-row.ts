@@ -1,4 +1,5 @@
 /** Hides the secrets in a plan's rows, which end up in the logs of scheduled dry runs. */
+import { isJsonObject } from "ovsdb-client-ts/internal";
 import type { ColumnChange, JsonColumn, RowDescription } from "#core/sync/plan/index";
 import { isSecretKey, REDACTED, redactUrls } from "#core/util/secrets";
 
@@ -17,6 +18,6 @@ export function redactRow(row: RowDescription): RowDescription {
 
 function redactValue(key: string, value: JsonColumn): JsonColumn {
   if (typeof value === "string") return isSecretKey(key) ? REDACTED : redactUrls(value);
-  if (typeof value !== "object" || value === null || Array.isArray(value)) return value;
+  if (!isJsonObject(value)) return value;
   return Object.fromEntries(Object.entries(value).map(([name, item]) => [name, redactValue(name, item)]));
 }
