@@ -155,8 +155,8 @@ test.each([
   if (isOvn) fixture.runOvnController("az1", "24.09.3");
   else setRelease(1, "24.09.3")(fixture);
   const deployment = new DeploymentState(fixture.dumps);
-  const findings = "find" in releaseIncompatible ? [...releaseIncompatible.find(deployment)] : [];
-  expect(findings.find(({ key }) => key[0] === "remote-router-ports")).toMatchObject({
+  const findings = "find" in releaseIncompatible ? [...releaseIncompatible.find(deployment, deployment)] : [];
+  expect(findings.find(({ key }) => key?.[0] === "remote-router-ports")).toMatchObject({
     zone: "az1",
     severity: "error",
     faults: isOvn ? [createLagId("az1")] : [],
