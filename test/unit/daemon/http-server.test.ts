@@ -1,8 +1,9 @@
 import { once } from "node:events";
 import type { ServerResponse } from "node:http";
 import { connect } from "node:net";
-import { expect, onTestFinished, test } from "vitest";
-import { listenHttp, parseAddress, sendResponse, textResponse } from "#daemon/http-server";
+import { text } from "node:stream/consumers";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { listenHttp, parseAddress, sendResponse, textResponse, writeResponseHead } from "#daemon/http-server";
 import { waitUntil } from "#test/harness/wait";
 
 test("pipelined requests do not reach a handler", async () => {
@@ -44,4 +45,22 @@ test("close drops a client that stays connected after a response of the fallback
     return client.destroyed;
   }, "the server has dropped the connection");
   expect(client.errored).toMatchObject({ syscall: expect.stringMatching(/^(read|write)$/) });
+});
+
+test("an error response does not replace a response that has started", async () => {
+  let started: ServerResponse | undefined;
+  const fallback = (_: unknown, response: ServerResponse) => {
+    writeResponseHead(response, 200, "text/event-stream");
+    started = response;
+    return null;
+  };
+  const server = await listenHttp("0", {}, { fallback });
+  onTestFinished(() => server.close());
+  const client = connect(parseAddress(server.address));
+  onTestFinished(() => void client.destroy());
+  client.write("GET / HTTP/1.1\r\nHost: localhost\r\n\r\n");
+  const response = await vi.waitUntil(() => started, { timeout: 30_000, interval: 5 });
+  sendResponse(response, textResponse(500, "error\n"));
+  response.end("event\n");
+  expect(await text(client)).toMatch(/^HTTP\/1\.1 200 .*\r\n\r\nevent\n$/s);
 });

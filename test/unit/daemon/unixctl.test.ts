@@ -167,6 +167,7 @@ test.each([
   ["an object without a method", '{"id":1}'],
   ["a reply", '{"id":1,"result":"x","error":null}'],
   ["a notification", '{"id":null,"method":"echo","params":["a"]}'],
+  ["a request without an ID", '{"method":"echo","params":["a"]}'],
   ["an array", "[1,2,3]"],
   ["a request with non-array params", '{"id":1,"method":"echo","params":{"a":1}}'],
   ["a mismatched bracket", '{"id":1]'],

@@ -1,6 +1,7 @@
 /** Tests the views of a monitor's report. */
 import { expect, test } from "vitest";
 import type { DoctorFinding } from "#analysis/doctor/index";
+import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import {
   buildMonitorDiagnosis,
   FindingOnsets,
@@ -12,6 +13,7 @@ import {
 } from "#analysis/monitoring/index";
 import type { HealthSummary } from "#analysis/monitoring/shards/health-summary";
 import { countByVerdict } from "#analysis/paths/summary";
+import { selectDomains } from "#deployment/scope/select-domains";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { DeploymentFixture, STOPPED } from "#test/harness/analysis/deployment-fixture";
 import { buildUnreachable } from "#test/unit/deployment/state/dump-fixtures";
@@ -152,6 +154,15 @@ test.each<[string, number | undefined, Partial<HealthSummary>, boolean]>([
   expect(Object.keys(diagnosis).filter((key) => ["losses", "assertions", "icImpact"].includes(key))).toEqual(
     [],
   );
+});
+
+test("a diagnosis omits the checks that a shard skips because they need all domains", () => {
+  const shard = selectDomains(new DeploymentState(new DeploymentFixture().dumps), { switches: ["ts1"] });
+  const checks = DOCTOR_CHECKS.filter(({ needsAllDomains }) => needsAllDomains);
+  const { skipped } = runChecks(shard, checks);
+  expect(skipped).toMatchObject([{ zone: null, failed: false }]);
+  const { diagnosis } = buildMonitorDiagnosis(createReport({ skipped: [...skipped, GAP] }));
+  expect(diagnosis.skipped).toEqual([GAP]);
 });
 
 test("a diagnosis unites the checks that the shards skip for one reason", () => {

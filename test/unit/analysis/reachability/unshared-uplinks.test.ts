@@ -99,6 +99,21 @@ test.each([
   expect(listVerdicts(layout, prefix)).toEqual([verdict]);
 });
 
+test("a next hop that is a VM does not need the localnet port of its switch", () => {
+  const prefix = "198.51.100.0/24";
+  const layout = createLayout().route("az1/lr1", prefix, VIA_AZ2).route("az2/lr2", prefix, "203.0.113.9");
+  layout.port("az2/up", { name: "vm9", addresses: ["0a:00:00:00:09:09 203.0.113.9"] });
+  layout.fixture.add("az2.sb", "Datapath_Binding", { _uuid: "up", tunnel_key: 99 });
+  layout.fixture.add("az2.sb", "Port_Binding", {
+    logical_port: "vm9",
+    datapath: "up",
+    chassis: "gw2",
+    up: true,
+  });
+  layout.fixture.set("az2.nb", "Logical_Switch_Port", "up-ln", { enabled: false });
+  expect(listVerdicts(layout, prefix)).toEqual(["reachable"]);
+});
+
 test("a static route through a port that has lost its transit switch has a broken path", () => {
   const layout = createLayout().route("az1/lr1", "0.0.0.0/0", VIA_AZ2);
   layout.fixture

@@ -53,6 +53,14 @@ test.each<[string, DeploymentStatus, unknown[]]>([
     withZones({ ...fault("IC1"), fix: [{ ...muteFix("IC1"), condition: "any wording" }] }, fault("IC2")),
     ["for az2 (IC2): 1", "for az1 (IC1): 1"],
   ],
+  [
+    "a fix with another doctor command, and a fault with a fix",
+    withZones(
+      { ...fault("IC1"), fix: [{ zone: null, argv: ["ovn-icctl", "doctor", "--fix"] }] },
+      fault("IC2"),
+    ),
+    ["for az1 (IC1): 1", "for az2 (IC2): 1"],
+  ],
   ["a long and a short fix", withZones(fault("IC1", 4), fault("IC2")), ["for az2 (IC2): 1"]],
   [
     "only long fixes",

@@ -127,6 +127,20 @@ testTraces([
     "ok",
   ],
   [
+    "a disabled localnet port, and an enabled one for a physical network that the sender lacks",
+    [
+      addSwitchPorts(2, "ls2", DISABLED_PORT, {
+        ...LOCALNET_PORT,
+        name: "spare",
+        options: { network_name: "other" },
+      }),
+      moveVm(2),
+      map(2, "gw2", "phys"),
+    ],
+    "vm1 vm2",
+    "port-disabled",
+  ],
+  [
     "a physical network that both chassis lack",
     [physical(2), moveVm(2), map(2, "hv2", "other"), map(2, "gw2", "other")],
     "vm1 vm2",

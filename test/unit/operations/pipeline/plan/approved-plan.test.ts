@@ -1,7 +1,7 @@
 /** Tests which differences from an approved plan a drain accepts. */
 import { describe, expect, test } from "vitest";
 import type { ForwardingEntry } from "#core/sync/impact/forwarding-state";
-import { summarizeImpact } from "#core/sync/impact/impact";
+import { findImpactGateway, summarizeImpact } from "#core/sync/impact/impact";
 import type { RowDescription } from "#core/sync/plan/index";
 import type { ApprovedPlan } from "#operations/pipeline/index";
 import { matchesApprovedPlan } from "#operations/pipeline/plan/approved-plan";
@@ -33,6 +33,11 @@ function buildPlan(changed: readonly string[], gatewayByPort: Record<string, str
   const impact = summarizeImpact({ added, removed: new Map() }, added);
   return { digest: "", steps: [{ rows }], impact, paths: [], domainJoins: [], connections: [], errors: [] };
 }
+
+test("an impact that was not saved has its gateway without another plan", () => {
+  const { impact } = buildPlan([], { "ts1-az1": "gw3" });
+  expect(impact.map((entry) => findImpactGateway(entry, []))).toEqual(["gw3"]);
+});
 
 describe.each<[string, (plan: ApprovedPlan) => ApprovedPlan]>([
   ["confirmed", (plan) => plan],
