@@ -66,7 +66,7 @@ export function listValueChanges(
       // An empty string and 0 are the defaults, which would only lengthen the description of a whole row.
       if (!old || !now) {
         const shown = from === undefined ? resolve(zones[1], to) : resolve(zones[0], from);
-        return shown === "" || shown === 0 || shown === 0n ? [] : { ...change, undo: undefined };
+        return shown === "" || shown === 0 ? [] : { ...change, undo: undefined };
       }
       const isDangling = type.refTable !== null && from !== undefined && !follow(zones[1], from);
       const undo = isDangling ? undefined : restoreValue(table, now._uuid, column, key, from);
