@@ -12,6 +12,10 @@ export const MAX_HEADER_BYTES = 8192;
 
 const HEADER_END = "\r\n\r\n";
 
+const TOO_LARGE_RESPONSE =
+  "HTTP/1.1 431 Request Header Fields Too Large\r\nContent-Type: text/plain\r\nConnection: close\r\n\r\n" +
+  `request headers exceed ${MAX_HEADER_BYTES} bytes\n`;
+
 /**
  * Calls `onRequest` when the headers of a request are complete. Its stream yields only those headers, and
  * writes to the socket. Oversized headers get the status 431, and incomplete headers get no response.
@@ -25,7 +29,7 @@ export function acceptOneRequest(socket: Socket, onRequest: (stream: Duplex) => 
       const end = head.indexOf(HEADER_END);
       if (end !== -1) onRequest(wrapSocket(socket, head.subarray(0, end + HEADER_END.length)));
       else if (head.length < MAX_HEADER_BYTES) return;
-      else socket.end("HTTP/1.1 431 Request Header Fields Too Large\r\nConnection: close\r\n\r\n");
+      else socket.end(TOO_LARGE_RESPONSE);
       head = null;
     }
     // Discard a small request body, so that the client can finish sending. A larger one leads to a timeout.
