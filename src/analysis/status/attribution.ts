@@ -140,6 +140,9 @@ function isSharedFault(deployment: DeploymentState, finding: DoctorFinding): boo
   );
 }
 
+/** The tables whose rows belong to a switch, which the routers of many tenants can share. */
+const SWITCH_TABLES: ReadonlySet<string> = new Set(["Logical_Switch", "Logical_Switch_Port", "Port_Binding"]);
+
 /**
  * Lists the transit switches and routers that a finding counts against.
  *
@@ -149,6 +152,7 @@ function isSharedFault(deployment: DeploymentState, finding: DoctorFinding): boo
  * - Otherwise, the list has those that the finding's paths and rows name.
  * - A row of a router adds the router's own transit switches and routers, unless one of them is already
  *   named. Lost paths add none, because they name the switches that the router had when they worked.
+ * - A row of a switch counts as a row of each of its routers, unless the paths show which of them need it.
  */
 function listFindingTransits(
   deployment: DeploymentState,
@@ -162,7 +166,11 @@ function listFindingTransits(
     return (view && port && findIntendedSwitch(view, port)) ?? [];
   });
   if (intended.length > 0) return [...new Set(intended)];
-  const members = rows.flatMap((row) => listRowMembers(deployment, row));
+  const hasPaths = paths !== undefined && paths.transits.length > 0;
+  const members = rows.flatMap((row) => {
+    const own = listRowMembers(deployment, row);
+    return hasPaths && SWITCH_TABLES.has(row.table) ? own.filter((member) => !isRouter(member)) : own;
+  });
   const named = new Set([
     ...(paths?.transits ?? []),
     ...members.flatMap((member) => (member.kind === "router" ? [] : member.name)),

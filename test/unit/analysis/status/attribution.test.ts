@@ -5,7 +5,8 @@ import { summarizeStatus } from "#analysis/status/verdict";
 import { buildTopology } from "#analysis/topology/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { DeploymentFixture, UNRESPONSIVE } from "#test/harness/analysis/deployment-fixture";
-import { buildTenantFixture } from "../doctor/tenant-fixture.ts";
+import { labelToUuid } from "#test/harness/memory/fixture-database";
+import { buildTenantFixture, getTenantNames } from "../doctor/tenant-fixture.ts";
 
 const buildTenants = () => buildTenantFixture(2);
 
@@ -98,3 +99,53 @@ test("a zone whose state is unknown makes its tenants unknown", () => {
     text: "zone az2 could not be fully checked",
   });
 });
+
+/** Connects tenants 2 and 3 to one provider switch in az1. Only tenant 2 reaches an outside network through it. */
+function buildProviderTenants(): DeploymentFixture {
+  const fixture = buildTenantFixture(3);
+  for (const tenant of [2, 3]) {
+    const { router, port } = getTenantNames(tenant, 1);
+    const name = `public${tenant}`;
+    const [mac, networks] = [`0a:00:00:00:00:0${tenant}`, [`198.18.0.${tenant}/24`]];
+    const link = { type: "router", addresses: ["router"], options: { "router-port": `${name}-gw` } };
+    fixture
+      .add("az1.nb", "Logical_Switch_Port", { name, ...link })
+      .add("az1.nb", "Logical_Router_Port", { name: `${name}-gw`, mac, networks })
+      .add("az1.sb", "Port_Binding", {
+        logical_port: name,
+        type: "patch",
+        datapath: "public",
+        tunnel_key: tenant,
+      })
+      .add("az1.sb", "Port_Binding", {
+        logical_port: `${name}-gw`,
+        type: "patch",
+        datapath: router,
+        tunnel_key: 10,
+      })
+      .set("az1.nb", "Logical_Router", router, { ports: [port, `${router}-ls1`, `${name}-gw`] });
+  }
+  const outside = { _uuid: "outside", ip_prefix: "203.0.113.0/24" };
+  return fixture
+    .add("az1.nb", "Logical_Switch_Port", { name: "provider", type: "localnet", addresses: ["unknown"] })
+    .add("az1.nb", "Logical_Switch", { name: "public", ports: ["provider", "public2", "public3"] })
+    .add("az1.sb", "Datapath_Binding", {
+      _uuid: "public",
+      tunnel_key: 20_000,
+      nb_uuid: labelToUuid("nb", "Logical_Switch", "public"),
+    })
+    .add("az1.nb", "Logical_Router_Static_Route", { ...outside, nexthop: "198.18.0.100" })
+    .add("az2.nb", "Logical_Router_Static_Route", { ...outside, nexthop: "169.254.100.1" })
+    .set("az1.nb", "Logical_Router", "t2-lr1", { static_routes: ["t2-lr1", "outside"] })
+    .set("az2.nb", "Logical_Router", "t2-lr2", { static_routes: ["t2-lr2", "outside"] })
+    .set("az1.nb", "NB_Global", "az1", { options: { "ic-route-blacklist": "198.18.0.0/15" } });
+}
+
+test.each(["provider", "public2"])(
+  "the disabled port %s of a shared switch counts only against the tenant whose path needs it",
+  (port) => {
+    const fixture = buildProviderTenants().set("az1.nb", "Logical_Switch_Port", port, { enabled: false });
+    const faulty = getStatus(fixture).status.transits.filter(({ cause }) => cause === "tenant");
+    expect(faulty).toMatchObject([{ name: "ts2", code: "IC0412" }]);
+  },
+);
