@@ -14,9 +14,9 @@ import {
   linkSync,
   mkdirSync,
   openSync,
-  readFileSync,
   readlinkSync,
   rmSync,
+  statSync,
   writeFileSync,
 } from "node:fs";
 import { dirname, join } from "node:path";
@@ -87,8 +87,8 @@ export function findGeneratedToken({ protocol, hostname, port }: URL): string | 
       const directory = getDirectory();
       const record = readRegularFile(getRecordPath(directory, `${hostname}:${port || 80}`));
       const token = readRegularFile(join(directory, TOKEN_FILE_NAME));
-      const isRunning = record.text === describeProcess(Number.parseInt(record.text, 10));
-      if (isRunning && record.stats.uid === token.stats.uid) return parseToken(token.text);
+      const owner = token.stats.uid;
+      if (record.stats.uid === owner && isRunning(record.text, owner)) return parseToken(token.text);
     } catch {
       // The monitor is remote, has stopped, or belongs to another user.
     }
@@ -101,15 +101,26 @@ function getRecordPath(directory: string, address: string): string {
 }
 
 /**
+ * Returns whether a record describes a running process. A container has its own boot ID, but a service with a private
+ * /proc can see that of the host. The view of the process therefore counts too, unless another user controls it.
+ */
+function isRunning(record: string, owner: number): boolean {
+  const pid = Number.parseInt(record, 10);
+  if (record === describeProcess(pid)) return true;
+  return statSync(`/proc/${pid}`).uid === owner && record === describeProcess(pid, `/proc/${pid}/root`);
+}
+
+/**
  * Identifies a running process, and the caller's loopback interface. Pids and start times repeat after a reboot, and
  * other hosts or containers can share the directory.
  *
+ * @param root the directory whose /proc provides the boot ID
  * @throws Error if the process does not run
  */
-function describeProcess(pid: number): string {
+function describeProcess(pid: number, root = "/"): string {
   const identity = identifyProcess(pid);
   if (identity === undefined) throw new Error(`process ${pid} is not in /proc`);
-  const bootId = readFileSync("/proc/sys/kernel/random/boot_id", "utf8").trim();
+  const bootId = readRegularFile(join(root, "proc/sys/kernel/random/boot_id")).text.trim();
   return `${pid} ${identity.startTime} ${bootId} ${readlinkSync("/proc/self/ns/net")}\n`;
 }
 
