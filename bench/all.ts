@@ -1,6 +1,6 @@
 /**
- * Compares both builds of this checkout with OVN from Debian sid, and writes bench/RESULTS.md. Takes 30 to 50
- * minutes on two idle cores. The sections with real packets require root.
+ * Compares both builds of this checkout with OVN from Debian sid, and writes bench/RESULTS.md. Takes about
+ * an hour on two idle cores. The sections with real packets require root.
  *
  *     npm run bench [-- --trial]
  *
