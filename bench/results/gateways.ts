@@ -34,5 +34,5 @@ export function reportGatewayPing(isTrial: boolean): string {
   return `\`gateway ping --watch\` runs on three real gateways, between which a firewall cuts the tunnel. For the CPU use, it runs on one real gateway with
 tunnels to 50 simulated zones on 9 transit switches, and its metrics are scraped every 5 s.
 
-${readTables("gateway-ping", "--release=23.03.1", `--drains=${isTrial ? 1 : 5}`, `--seconds=${isTrial ? 1 : 10}`)}`;
+${readTables("gateway-ping", "--release=23.03.1", `--drains=${isTrial ? 1 : 5}`, `--seconds=${isTrial ? 1 : 30}`)}`;
 }
