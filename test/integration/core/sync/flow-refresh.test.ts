@@ -32,7 +32,7 @@ test("a pass completes the refresh, and its dry run predicts the changes", async
     const { stdout } = await runSyncCommand(sandbox, "--json", ...options);
     expect(parseJsonOutput(stdout)).toMatchObject({
       inserted: 2,
-      updated: 2,
+      updated: 3,
       deleted: 0,
     });
   }

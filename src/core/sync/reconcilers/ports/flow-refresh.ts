@@ -3,11 +3,12 @@
  * switch port names.
  *
  * ovn-northd gives a new port a key, which the key from IC-SB then replaces. Before OVN 24.03.2, ovn-controller keeps
- * the old key in the flows of the router port until that port's binding changes. When SB has the requested key, the
- * controller therefore writes the key to `virtual_parent` of that binding. OVN uses the column only for virtual ports.
+ * the old key in the flows of the router port until that port's binding changes. The controller therefore writes the
+ * key that SB has to `virtual_parent` of that binding. OVN uses the column only for virtual ports. A port that requests
+ * no key needs the mark too: ovn-northd gives a withdrawn port another key when a new port requests the old one.
  *
- * The value must stay. ovn-northd would remove a new option within milliseconds, and the server can merge the two
- * changes into none before it notifies ovn-controller. The value also shows that the refresh is done.
+ * The controller never removes the mark, because the server can merge two changes into none before it notifies
+ * ovn-controller. For the same reason, the mark is not an option, which ovn-northd would remove within milliseconds.
  */
 import type { ZoneView } from "#core/model/index";
 import {
@@ -66,11 +67,8 @@ export const flowRefreshReconciler: Reconciler = {
     if (view.pendingPorts.has(name)) return plan.waitForRows();
     const link = findLink(view, view.nbIndexes.switchPortByName.get(name));
     if (link === undefined) return;
-    const { port, peer, key } = link;
-    // Remove the value while SB has another key, because the return to the requested key is a change too.
-    const value = key === TUNNEL_KEY_OPTION.get(port) ? `interconn-peer-key-${key}` : null;
-    updateRow(view, plan, "sb", "Port_Binding", peer, {
-      columns: { virtual_parent: value },
+    updateRow(view, plan, "sb", "Port_Binding", link.peer, {
+      columns: { virtual_parent: `interconn-peer-key-${link.key}` },
       why: `flow-refresh: ovn-controller before 24.03.2 keeps the old tunnel key of port ${name}`,
     });
   },
@@ -91,7 +89,9 @@ function findLink(view: ZoneView, port: LogicalSwitchPort | undefined): Link | u
   if (port === undefined || !needsRefresh(view, port)) return undefined;
   const binding = view.sbIndexes.portByName.get(port.name);
   const peer = view.sbIndexes.portByName.get(PEER_OPTION.get(binding));
-  return binding && peer && { port, binding, peer, key: String(binding.tunnel_key) };
+  // Several switch ports can name one router port, but its flows lead to only one of them.
+  if (binding === undefined || peer === undefined || PEER_OPTION.get(peer) !== port.name) return undefined;
+  return { port, binding, peer, key: String(binding.tunnel_key) };
 }
 
 function needsRefresh(view: ZoneView, port: LogicalSwitchPort): boolean {

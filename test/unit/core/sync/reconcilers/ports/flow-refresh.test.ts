@@ -10,10 +10,12 @@ interface Link {
   readonly port?: FixtureRow<"nb", "Logical_Switch_Port">;
   readonly key?: number;
   readonly mark?: string | null;
+  /** The switch port that the binding of the router port names. */
+  readonly peer?: string;
 }
 
 /** Switch port p1 on ts1, which requests the key 7, and the binding of its router port lrp1. */
-function link({ version = "23.03.1", port, key = 7, mark = null }: Link = {}): FixtureRows {
+function link({ version = "23.03.1", port, key = 7, mark = null, peer = "p1" }: Link = {}): FixtureRows {
   return mergeRows(twoZones(version === null ? {} : { northd_internal_version: `${version}-20.27.0-70.6` }), {
     nb: {
       Logical_Switch: [{ name: "ts1", other_config: { "interconn-ts": "ts1" }, ports: ["p1"] }],
@@ -30,7 +32,7 @@ function link({ version = "23.03.1", port, key = 7, mark = null }: Link = {}): F
           logical_port: "lrp1",
           datapath: "lr1",
           tunnel_key: 1,
-          options: { peer: "p1" },
+          options: { peer },
           virtual_parent: mark,
         },
       ],
@@ -47,8 +49,12 @@ const updateBinding = (uuid: string, row: FixtureRow<"sb", "Port_Binding">) => (
 
 describe("the refresh", () => {
   itPlans(flowRefreshReconciler, [
-    { name: "waits until SB has the requested key", given: link({ key: 1 }) },
-    { name: "skips a port that requests no key", given: link({ port: { options: {} } }) },
+    {
+      name: "covers a port that requests no key",
+      given: link({ port: { options: {} } }),
+      operations: REFRESHES,
+    },
+    { name: "skips a port that its router port does not name", given: link({ peer: "p2" }) },
     { name: "skips a port of another type", given: link({ port: { type: "" } }) },
     { name: "follows the key's arrival in SB", given: link(), operations: REFRESHES },
     { name: "is written once", given: link({ mark: MARK }) },
@@ -58,9 +64,9 @@ describe("the refresh", () => {
       operations: REFRESHES,
     },
     {
-      name: "is prepared again while SB has another key",
+      name: "follows SB, even if the port requests another key",
       given: link({ mark: MARK, key: 1 }),
-      operations: ["sb ~ Port_Binding lrp1: virtual_parent=-"],
+      operations: ["sb ~ Port_Binding lrp1: virtual_parent=interconn-peer-key-1"],
     },
   ]);
 });
@@ -137,6 +143,7 @@ const holdKey = (options: Record<string, string>): FixtureRows => ({
 test.each<[string, FixtureRows, string[]]>([
   ["SB has another key", link({ key: 1 }), ["p1"]],
   ["SB has the key", link(), []],
+  ["the router port has another peer", link({ key: 1, peer: "p2" }), []],
   ["the release needs no refresh", link({ key: 1, version: "24.03.2" }), []],
   ["another port has the key by chance", mergeRows(link({ key: 1 }), holdKey({})), ["p1"]],
   [
