@@ -114,7 +114,7 @@ export const transitRouterCommands: CommandGroup = {
     {
       name: "trp-add",
       handler: trpAdd,
-      args: [5, Number.POSITIVE_INFINITY],
+      args: [3, Number.POSITIVE_INFINITY],
       usage: "!ROUTER !PORT !MAC *NETWORK?COLUMN?:KEY=VALUE",
       options: ["--may-exist"],
       help: ["trp-add ROUTER PORT MAC [NETWORK]...[chassis=CHASSIS]", ["", "add a transit router PORT"]],

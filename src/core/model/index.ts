@@ -57,6 +57,7 @@ export {
   findRunningGracePeriod,
   formatGracePeriod,
   getRequestedGraceSeconds,
+  requestsGracePeriod,
 } from "./recovery/ic-sb-grace-period.ts";
 export {
   findFormerSwitchUuid,
@@ -152,6 +153,7 @@ export type { TransitPort } from "./transit/transit-ports.ts";
 export {
   affectsRoutes,
   findLocalRouterIds,
+  findMarkedTransitSwitch,
   findRouterIdsByRouterPort,
   findRoutersAffectedByPort,
   findRoutersAffectedBySwitch,

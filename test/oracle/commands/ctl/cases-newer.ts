@@ -102,8 +102,6 @@ export const newerCases: readonly CtlCase[] = [
     tr-del ${FIXTURE_UUIDS.missing}
     --if-exists tr-del ${FIXTURE_UUIDS.missing}
     tr-add a -- tr-del a
-    trp-add
-    trp-add tr1 p9 ${mac} 10.0.0.1/24
     trp-add tr1 p9 ${mac} 10.0.0.1/24 chassis=c
     trp-add tr1 p9 ${mac} 10.0.0.1/24 fd00::1/64
     trp-add ${FIXTURE_UUIDS.tr1} p9 ${mac} 10.0.0.1/24 fd00::1/64 chassis=c other_config:a=b

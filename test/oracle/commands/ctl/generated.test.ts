@@ -78,6 +78,7 @@ async function compareLine(
     (part) => JSON.stringify(anyOrder(expected[part])) !== JSON.stringify(anyOrder(actual[part])),
   );
   if (parts.length === 0 || isKnownDifference(release, args)) return null;
+  if (expected.stderr.includes("'trp-add' command requires at least 5 arguments")) return null;
   const show = (result: CtlResult, otherResult: CtlResult) =>
     JSON.stringify(
       parts.map((part) =>

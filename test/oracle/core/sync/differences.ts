@@ -52,6 +52,13 @@ export const KNOWN_DIFFERENCES = {
     description:
       "OVN deletes the NB row of a zone's own declared port while the port's chassis is missing. This controller keeps it.",
   },
+  "router-port-without-chassis": {
+    since: "26.03",
+    fixedIn: "26.09.90",
+    reason: "newer-release",
+    description:
+      "OVN ignores a transit router port without a chassis. This controller registers it, and creates it in every zone.",
+  },
   "leftover-learned-routes": {
     reason: "stale-rows",
     description:

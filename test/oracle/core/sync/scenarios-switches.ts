@@ -174,11 +174,17 @@ export const TRANSIT_ROUTER_SCENARIOS: readonly Scenario[] = [
   },
   {
     rule: "transit router ports",
-    name: "handles a port with a missing or unknown chassis",
+    name: "creates a port without a chassis in every zone",
+    since: "26.03",
+    steps: [["ic tr-add tr1"], ["ic trp-add tr1 trp1 00:00:00:00:00:01 192.168.1.1/24 192.168.3.1/24"]],
+    differs: ["router-port-without-chassis"],
+  },
+  {
+    rule: "transit router ports",
+    name: "handles a port with an unknown chassis",
     since: "26.03",
     steps: [
       [...gatewayCommands("az1", "gw1", "10.255.0.1"), "ic tr-add tr1"],
-      ["ic trp-add tr1 trp1 00:00:00:00:00:01 192.168.1.1/24 192.168.3.1/24"],
       ["ic trp-add tr1 trp2 00:00:00:00:00:02 192.168.2.1/24 chassis=nowhere"],
     ],
   },

@@ -1,12 +1,24 @@
 /**
  * Plans the IC-SB Port_Binding for a port that is declared in IC-NB. The port may belong to a transit switch
  * or a transit router.
+ *
+ * The zone that has the port's chassis registers the port. A port without a chassis is local to every zone, and the
+ * holder of the IC-SB lock registers it, so that all zones use the same tunnel key.
  */
 import type { Uuid } from "ovsdb-client-ts";
-import type { RowRef, ZoneView } from "#core/model/index";
-import { icPortRef, isColumnChanged, oldAndNewRows, symmetricDifference } from "#core/model/index";
+import type { RowChange, RowRef, ZoneView } from "#core/model/index";
+import {
+  icPortRef,
+  isColumnChanged,
+  isLocalChassis,
+  joinKey,
+  oldAndNewRows,
+  symmetricDifference,
+} from "#core/model/index";
 import type { PortBinding } from "#core/schema/ic-sb";
-import { IS_REMOTE_KEY } from "#core/schema/keys/index";
+import { IS_REMOTE_KEY, TUNNEL_KEY_OPTION } from "#core/schema/keys/index";
+import type { LogicalRouterPort, LogicalSwitchPort } from "#core/schema/nb";
+import type { ControllerView } from "#core/sync/plan/controller-view";
 import type { Plan, Watch } from "#core/sync/plan/index";
 import { reconcileRows } from "#core/sync/plan/index";
 
@@ -18,23 +30,41 @@ export interface IcPortSpec {
   readonly on: string;
   readonly onUuid: Uuid;
   readonly address: string;
-  /** The value for the `gateway` column of the IC-SB Port_Binding. If omitted, the column is not written. */
-  readonly gateway?: string;
+  /** The name of the port's chassis. Empty if the port is local to every zone. */
+  readonly chassis: string;
+  /** The zone's NB row for the port, if it exists on the right switch or router. */
+  readonly copy: LogicalSwitchPort | LogicalRouterPort | undefined;
 }
 
-interface BindingOwnership {
-  /** Whether the row is written by the holder of the IC-SB lock, regardless of which zone owns the row. */
-  readonly leader: boolean;
+/**
+ * Plans this zone's writes to a port's IC-SB row.
+ *
+ * @returns the tunnel key for the zone's NB row, or undefined if the zone must not have that row
+ */
+export function planIcPortBinding(view: ControllerView, plan: Plan, port: IcPortSpec): string | undefined {
+  const binding = view.icSbIndexes.portByName.get(port.subject.name);
+  if (port.chassis === "" ? view.leader : isLocalChassis(view, port.chassis))
+    registerPort(view, plan, port, binding);
+  else releaseMovedPort(view, plan, port, binding);
+  if (binding === undefined) return findKeyOfMovingPort(view, port);
+  // The NB row does not depend on the Chassis row, which a restart of ovn-controller can delete.
+  const isUsable = binding.transit_switch === port.on && isRouterPort(binding) === isRouterPort(port);
+  return isUsable ? String(binding.tunnel_key) : undefined;
 }
 
-/** Plans the insertion or update of a port's IC-SB row. */
-export function planIcPortBinding(
-  view: ZoneView,
-  plan: Plan,
-  port: IcPortSpec,
-  binding: PortBinding | undefined,
-  owner: BindingOwnership,
-): void {
+/**
+ * Returns the key of a port that its former zone has released, and that its new zone has yet to register. Deleting
+ * the NB row meanwhile would lose the settings that the CMS has added, such as its port groups.
+ */
+function findKeyOfMovingPort(view: ZoneView, { on, chassis, copy }: IcPortSpec): string | undefined {
+  const key = TUNNEL_KEY_OPTION.get(copy);
+  if (key === undefined || !view.sbIndexes.chassisByName.has(chassis)) return undefined;
+  return view.icSbIndexes.portBySwitchAndKey.has(joinKey(on, key)) ? undefined : key;
+}
+
+function registerPort(view: ZoneView, plan: Plan, port: IcPortSpec, binding: PortBinding | undefined): void {
+  // The holder of the IC-SB lock writes the row, whichever zone owns it.
+  const leader = port.chassis === "";
   const { name } = port.subject;
   if (binding !== undefined && isRouterPort(binding) !== isRouterPort(port)) {
     plan.warn({
@@ -45,7 +75,7 @@ export function planIcPortBinding(
     });
     return;
   }
-  if (view.restricted && !owner.leader && binding !== undefined && binding.availability_zone !== view.zone) {
+  if (view.restricted && binding !== undefined && binding.availability_zone !== view.zone) {
     const former = view.icSb.Availability_Zone.follow(binding.availability_zone)?.name;
     plan.warn({
       reason: "port-not-released",
@@ -58,9 +88,7 @@ export function planIcPortBinding(
     return;
   }
   const isSameParent = binding?.transit_switch === port.on;
-  const key = isSameParent
-    ? null
-    : plan.tunnelKeys.allocatePortKey(port.on, name, getLocalPortOptions(view, port));
+  const key = isSameParent ? null : plan.tunnelKeys.allocatePortKey(port.on, name, port.copy?.options);
   if (!isSameParent && key === null) {
     plan.warn({
       reason: "no-free-tunnel-key",
@@ -82,66 +110,47 @@ export function planIcPortBinding(
           logical_port: name,
           transit_switch: port.on,
           address: port.address,
-          ...(port.gateway === undefined ? {} : { gateway: port.gateway }),
+          ...(isRouterPort(port) ? {} : { gateway: port.chassis }),
           type: port.type,
           nb_ic_uuid: port.onUuid,
           // The row belongs to the zone that contains the port's chassis. If the port has no chassis, the
           // zone that created the row remains its owner.
-          ...(owner.leader ? {} : { availability_zone: zone }),
+          ...(leader ? {} : { availability_zone: zone }),
         },
         initial: () => ({ availability_zone: zone, ...(key === null ? {} : { tunnel_key: key }) }),
         why: `${port.type}s: IC-NB ${port.subject.table} ${name} on ${port.on}`,
       },
     ],
     deletionReason: (row) => `${port.type}s: ${name} is no longer on ${row.transit_switch}`,
-    leader: owner.leader,
+    leader,
   });
 }
 
 /**
- * Deletes this zone's IC-SB row for a port that has moved to a chassis in another zone. This is needed only
- * with RBAC, because a restricted zone cannot take over the row.
+ * Deletes this zone's IC-SB row for a port that has moved to a chassis in another zone. Neither OVN's controller nor
+ * a zone that RBAC restricts can take over the row.
  */
-export function releaseMovedPort(
+function releaseMovedPort(
   view: ZoneView,
   plan: Plan,
   port: IcPortSpec,
-  chassis: string,
   binding: PortBinding | undefined,
 ): void {
-  if (
-    !view.hasRbac ||
-    binding?.availability_zone !== view.zone ||
-    isRouterPort(binding) !== isRouterPort(port)
-  )
-    return;
-  if (!IS_REMOTE_KEY.get(view.sbIndexes.chassisByName.get(chassis))) return;
-  const why = `${port.type}s: ${binding.logical_port} moved to chassis ${chassis} of another zone`;
+  if (binding?.availability_zone !== view.zone || isRouterPort(binding) !== isRouterPort(port)) return;
+  if (!IS_REMOTE_KEY.get(view.sbIndexes.chassisByName.get(port.chassis))) return;
+  const why = `${port.type}s: ${binding.logical_port} moved to chassis ${port.chassis} of another zone`;
   plan.delete("icSb", "Port_Binding", binding, { why, verify: ["availability_zone"] });
-}
-
-/** Returns the options of the port's NB row, if it exists. */
-function getLocalPortOptions({ nbIndexes }: ZoneView, { type, subject: { name } }: IcPortSpec) {
-  const { switchPortByTransitSwitchPort, routerPortByTransitRouterPort } = nbIndexes;
-  const index =
-    type === "transit-switch-port" ? switchPortByTransitSwitchPort : routerPortByTransitRouterPort;
-  return index.get(name)?.options;
-}
-
-/**
- * Returns `binding` if it is on the expected transit switch or router and has the expected type. Otherwise
- * returns undefined.
- */
-export function getUsableBinding(
-  binding: PortBinding | undefined,
-  port: Pick<IcPortSpec, "type" | "on">,
-): PortBinding | undefined {
-  if (binding === undefined || binding.transit_switch !== port.on) return undefined;
-  return isRouterPort(binding) === isRouterPort(port) ? binding : undefined;
 }
 
 function isRouterPort(port: { readonly type: string | null }): boolean {
   return port.type === "transit-router-port";
+}
+
+/** Returns the tunnel keys that a change to an IC-SB port takes or frees. */
+export function listChangedKeys(change: RowChange<PortBinding>): string[] {
+  return isColumnChanged(change, "tunnel_key") || isColumnChanged(change, "transit_switch")
+    ? oldAndNewRows(change).map((row) => String(row.tunnel_key))
+    : [];
 }
 
 /**

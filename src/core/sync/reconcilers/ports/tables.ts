@@ -9,7 +9,13 @@ import {
   memoizePerPass,
 } from "#core/model/index";
 import { hostKeys } from "#core/net/port-addresses";
-import { PEER_OPTION, ROUTER_PORT_OPTION } from "#core/schema/keys/index";
+import {
+  PEER_OPTION,
+  ROUTER_PORT_OPTION,
+  TRANSIT_ROUTER_OPTION,
+  TRANSIT_SWITCH_PORT_OPTION,
+  TUNNEL_KEY_OPTION,
+} from "#core/schema/keys/index";
 import type { MonitorCondition, RowSelector } from "#core/sync/plan/index";
 import {
   identityWatches,
@@ -38,6 +44,12 @@ export const getPortIndexes = defineIndexes(({ icNb, nb, sb, icSb }) => ({
    * covered, because they are stored in Logical_Router_Port.
    */
   nbLocalPortByAddress: nb.Logical_Switch_Port.indexBy("address of a local port", listLocalPortAddresses),
+  nbDeclaredSwitchPortByKey: nb.Logical_Switch_Port.indexBy("key of a declared port", (row) =>
+    TRANSIT_SWITCH_PORT_OPTION.has(row) ? TUNNEL_KEY_OPTION.get(row) : undefined,
+  ),
+  nbDeclaredRouterPortByKey: nb.Logical_Router_Port.indexBy("key of a declared port", (row) =>
+    TRANSIT_ROUTER_OPTION.has(row) ? TUNNEL_KEY_OPTION.get(row) : undefined,
+  ),
   sbPortByEncap: sb.Port_Binding.indexBy("encap", (row) => row.encap ?? undefined),
   sbPortByPeer: sb.Port_Binding.indexBy("peer", (row) => PEER_OPTION.get(row)),
   icSbPortByGateway: icSb.Port_Binding.index("gateway"),

@@ -1,13 +1,12 @@
 /**
- * Reconciles IC-NB Transit_Router_Port rows. The zone that contains the port's chassis registers the port in
- * IC-SB, and every zone then creates a router port. Work keys are port names.
+ * Reconciles IC-NB Transit_Router_Port rows. One zone registers the port in IC-SB (see `ic-nb-ports.ts`), and
+ * every zone then creates a router port. Work keys are port names.
  */
 import type { RowChange, ZoneView } from "#core/model/index";
 import {
   findContendedTransitRouter,
   findRouterForTransitRouter,
   isColumnChanged,
-  isLocalChassis,
   joinKey,
   oldAndNewRows,
   routerPortRef,
@@ -15,7 +14,6 @@ import {
   TRANSIT_ROUTERS_FEATURE,
 } from "#core/model/index";
 import type { TransitRouter, TransitRouterPort } from "#core/schema/ic-nb";
-import type { PortBinding } from "#core/schema/ic-sb";
 import { REQUESTED_CHASSIS_OPTION, TRANSIT_ROUTER_OPTION, TUNNEL_KEY_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter } from "#core/schema/nb";
 import type { DesiredRow, Plan, Reconciler } from "#core/sync/plan/index";
@@ -25,9 +23,8 @@ import type { IcPortSpec } from "./ic-nb-ports.ts";
 import {
   createChassisWatch,
   createPortParentWatch,
-  getUsableBinding,
+  listChangedKeys,
   planIcPortBinding,
-  releaseMovedPort,
 } from "./ic-nb-ports.ts";
 import { checkPortName, namesReservedBy } from "./port-guards.ts";
 import { getPortIndexes } from "./tables.ts";
@@ -36,17 +33,21 @@ export const transitRouterPortReconciler: Reconciler = {
   name: "transit-router-ports",
   features: [TRANSIT_ROUTERS_FEATURE],
   writes: ["icSb", "nb"],
-  dependsOnLeader: false,
+  dependsOnLeader: true,
   watches: {
     icNb: {
       Transit_Router_Port: (change) => oldAndNewRows(change).map((port) => port.name),
       Transit_Router: createPortParentWatch("Transit_Router_Port"),
     },
     icSb: {
-      Port_Binding: (change, view) =>
-        oldAndNewRows(change).flatMap(({ logical_port: name, type }) =>
+      Port_Binding: (change, view) => [
+        ...oldAndNewRows(change).flatMap(({ logical_port: name, type }) =>
           type === "transit-router-port" || view.icNbIndexes.transitRouterPortByName.has(name) ? [name] : [],
         ),
+        ...listChangedKeys(change)
+          .flatMap((key) => getPortIndexes(view).nbDeclaredRouterPortByKey.find(key))
+          .flatMap((port) => TRANSIT_ROUTER_OPTION.get(port) ?? []),
+      ],
     },
     sb: {
       Chassis: createChassisWatch(listPortsOnChassis),
@@ -83,21 +84,16 @@ export const transitRouterPortReconciler: Reconciler = {
     if (view.pendingPorts.has(name)) return plan.waitForRows();
     const icNbPort = view.icNbIndexes.transitRouterPortByName.get(name);
     const router = icNbPort && view.icNbIndexes.transitRouterByPort.get(icNbPort._uuid);
-    const binding = view.icSbIndexes.portByName.get(name);
     if (icNbPort === undefined || router === undefined) {
+      const binding = view.icSbIndexes.portByName.get(name);
       const isOwn = binding?.type === "transit-router-port" && binding.availability_zone === view.zone;
       const why = `transit-router-ports: no IC-NB Transit_Router_Port ${name}`;
       if (isOwn) plan.delete("icSb", "Port_Binding", binding, { why });
       planRouterPort(view, plan, name, undefined);
       return;
     }
-    const port = toIcPortSpec(icNbPort, router);
-    if (isLocalChassis(view, icNbPort.chassis))
-      planIcPortBinding(view, plan, port, binding, { leader: false });
-    else releaseMovedPort(view, plan, port, icNbPort.chassis, binding);
-    // The router port does not depend on the Chassis row, which a restart of ovn-controller can delete.
-    const usable = getUsableBinding(binding, port);
-    planRouterPort(view, plan, name, usable && { icNbPort, router, binding: usable });
+    const key = planIcPortBinding(view, plan, toIcPortSpec(view, icNbPort, router));
+    planRouterPort(view, plan, name, key === undefined ? undefined : { icNbPort, router, key });
   },
 };
 
@@ -128,20 +124,29 @@ function listRequestedPorts(view: ZoneView, transitRouter: string): string[] {
   return view.icNb.Transit_Router_Port.follow(uuids).map(({ name }) => name);
 }
 
-function toIcPortSpec(icNbPort: TransitRouterPort, router: TransitRouter): IcPortSpec {
+function toIcPortSpec(
+  { nbIndexes }: ZoneView,
+  icNbPort: TransitRouterPort,
+  router: TransitRouter,
+): IcPortSpec {
   return {
     type: "transit-router-port",
     subject: { database: "icNb", table: "Transit_Router_Port", uuid: icNbPort._uuid, name: icNbPort.name },
     on: router.name,
     onUuid: router._uuid,
     address: icNbPort.mac,
+    chassis: icNbPort.chassis,
+    copy: nbIndexes.routerPortByTransitRouterPort
+      .find(icNbPort.name)
+      .find(({ _uuid }) => TRANSIT_ROUTER_OPTION.get(nbIndexes.routerByPort.get(_uuid)) === router.name),
   };
 }
 
 interface ResolvedPort {
   readonly icNbPort: TransitRouterPort;
   readonly router: TransitRouter;
-  readonly binding: PortBinding;
+  /** The tunnel key. */
+  readonly key: string;
 }
 
 /** Plans the local router port. Deletes it if `requested` is undefined. */
@@ -168,7 +173,7 @@ function planRouterPort(view: ZoneView, plan: Plan, name: string, requested: Res
   const findParentUuid = (uuid: string) => view.nbIndexes.routerByPort.get(uuid)?._uuid;
   const desired: DesiredRow<"nb", "Logical_Router_Port">[] = [];
   if (wanted !== undefined && logicalRouter !== undefined) {
-    const { icNbPort, binding, router } = wanted;
+    const { icNbPort, key, router } = wanted;
     desired.push({
       keys: [joinKey(logicalRouter._uuid, name)],
       columns: { mac: icNbPort.mac, networks: icNbPort.networks },
@@ -177,7 +182,7 @@ function planRouterPort(view: ZoneView, plan: Plan, name: string, requested: Res
         options: {
           [TRANSIT_ROUTER_OPTION.name]: name,
           [REQUESTED_CHASSIS_OPTION.name]: icNbPort.chassis === "" ? null : icNbPort.chassis,
-          [TUNNEL_KEY_OPTION.name]: String(binding.tunnel_key),
+          [TUNNEL_KEY_OPTION.name]: key,
         },
       },
       why: `transit-router-ports: IC-NB Transit_Router_Port ${name} on ${router.name}`,

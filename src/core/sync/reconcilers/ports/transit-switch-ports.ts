@@ -1,11 +1,11 @@
 /**
- * Reconciles IC-NB Transit_Switch_Port rows. The zone that has the port's chassis registers the port in
- * IC-SB. A port without a chassis is registered by the holder of the IC-SB lock. Every zone then creates a
- * switch port. Work keys are port names.
+ * Reconciles IC-NB Transit_Switch_Port rows. One zone registers the port in IC-SB (see `ic-nb-ports.ts`), and
+ * every zone then creates a switch port. Work keys are port names.
  */
 import type { RowChange, ZoneView } from "#core/model/index";
 import {
   findContendedTransitSwitch,
+  findMarkedTransitSwitch,
   findSwitchForTransitSwitch,
   isColumnChanged,
   isLocalChassis,
@@ -16,7 +16,6 @@ import {
   TRANSIT_SWITCH_PORTS_FEATURE,
 } from "#core/model/index";
 import type { TransitSwitch, TransitSwitchPort } from "#core/schema/ic-nb";
-import type { PortBinding } from "#core/schema/ic-sb";
 import {
   REQUESTED_CHASSIS_OPTION,
   ROUTER_PORT_OPTION,
@@ -32,9 +31,8 @@ import type { IcPortSpec } from "./ic-nb-ports.ts";
 import {
   createChassisWatch,
   createPortParentWatch,
-  getUsableBinding,
+  listChangedKeys,
   planIcPortBinding,
-  releaseMovedPort,
 } from "./ic-nb-ports.ts";
 import { checkPortName, namesReservedBy } from "./port-guards.ts";
 import { getPortIndexes } from "./tables.ts";
@@ -49,7 +47,14 @@ export const transitSwitchPortReconciler: Reconciler = {
       Transit_Switch_Port: (change) => oldAndNewRows(change).map((port) => port.name),
       Transit_Switch: createPortParentWatch("Transit_Switch_Port"),
     },
-    icSb: { Port_Binding: keysForChangedBinding },
+    icSb: {
+      Port_Binding: (change, view) => [
+        ...keysForChangedBinding(change, view),
+        ...listChangedKeys(change)
+          .flatMap((key) => getPortIndexes(view).nbDeclaredSwitchPortByKey.find(key))
+          .flatMap((port) => TRANSIT_SWITCH_PORT_OPTION.get(port) ?? []),
+      ],
+    },
     sb: {
       Chassis: createChassisWatch(listPortsOnChassis),
       Port_Binding: keysForChangedBinding,
@@ -83,13 +88,8 @@ export const transitSwitchPortReconciler: Reconciler = {
       planSwitchPort(view, plan, name, undefined);
       return;
     }
-    const port = toIcPortSpec(requested, transitSwitch);
-    const binding = view.icSbIndexes.portByName.get(name);
-    if (requested.chassis === "" ? view.leader : isLocalChassis(view, requested.chassis)) {
-      planIcPortBinding(view, plan, port, binding, { leader: requested.chassis === "" });
-    } else releaseMovedPort(view, plan, port, requested.chassis, binding);
-    const usable = getUsableBinding(binding, port);
-    planSwitchPort(view, plan, name, usable && { requested, transitSwitch, binding: usable });
+    const key = planIcPortBinding(view, plan, toIcPortSpec(view, requested, transitSwitch));
+    planSwitchPort(view, plan, name, key === undefined ? undefined : { requested, transitSwitch, key });
   },
 };
 
@@ -129,21 +129,29 @@ function listRequestedPorts(view: ZoneView, transitSwitch: string): string[] {
   return view.icNb.Transit_Switch_Port.follow(uuids).map(({ name }) => name);
 }
 
-function toIcPortSpec(requested: TransitSwitchPort, transitSwitch: TransitSwitch): IcPortSpec {
+function toIcPortSpec(
+  view: ZoneView,
+  requested: TransitSwitchPort,
+  transitSwitch: TransitSwitch,
+): IcPortSpec {
   return {
     type: "transit-switch-port",
     subject: { database: "icNb", table: "Transit_Switch_Port", uuid: requested._uuid, name: requested.name },
     on: transitSwitch.name,
     onUuid: transitSwitch._uuid,
     address: requested.addresses[0] ?? "",
-    gateway: requested.chassis,
+    chassis: requested.chassis,
+    copy: view.nbIndexes.switchPortByTransitSwitchPort
+      .find(requested.name)
+      .find((port) => findMarkedTransitSwitch(view, port) === transitSwitch.name),
   };
 }
 
 interface ResolvedPort {
   readonly requested: TransitSwitchPort;
   readonly transitSwitch: TransitSwitch;
-  readonly binding: PortBinding;
+  /** The tunnel key. */
+  readonly key: string;
 }
 
 /** Plans the local switch port. Deletes it if `requested` is undefined. */
@@ -203,7 +211,7 @@ function buildDesiredPort(
   view: ZoneView,
   name: string,
   logicalSwitch: LogicalSwitch,
-  { requested, transitSwitch, binding }: ResolvedPort,
+  { requested, transitSwitch, key }: ResolvedPort,
 ): DesiredRow<"nb", "Logical_Switch_Port"> {
   const local = requested.chassis === "" || isLocalChassis(view, requested.chassis);
   const peer = requested.peer === "" ? null : requested.peer;
@@ -220,7 +228,7 @@ function buildDesiredPort(
       options: {
         [TRANSIT_SWITCH_PORT_OPTION.name]: name,
         [REQUESTED_CHASSIS_OPTION.name]: requested.chassis === "" ? null : requested.chassis,
-        [TUNNEL_KEY_OPTION.name]: String(binding.tunnel_key),
+        [TUNNEL_KEY_OPTION.name]: key,
         [ROUTER_PORT_OPTION.name]: isRouterPort ? peer : null,
       },
     },

@@ -19,7 +19,7 @@ import { USABLE_ROUTE_GENERATORS } from "./random/value-generators.ts";
  * The seeds for a set of random walks that covers every watch. If the reconcilers change, a failing test
  * lists the seeds to add.
  */
-const COVERING_SEEDS = [10, 31, 5, 464, 569, 19, 13, 85, 1002, 404, 755, 3, 95, 11, 28, 46];
+const COVERING_SEEDS = [10, 31, 5, 464, 569, 19, 13, 85, 1002, 404, 755, 3, 95, 11, 28, 46, 22];
 /** The seeds that revealed missed updates when `ic-max-routes` was set. */
 const REGRESSION_SEEDS = [124, 776];
 const updateNb = (update: string, uuid: string, row: AnyColumns): RandomChange => ({

@@ -4,7 +4,7 @@ import { transitRouterPortReconciler } from "#core/sync/reconcilers/ports/transi
 import { transitSwitchPortReconciler } from "#core/sync/reconcilers/ports/transit-switch-ports";
 import type { FixtureRow, FixtureRows } from "#test/harness/memory/memory-zone";
 import { fixtureUuid } from "#test/harness/memory/memory-zone";
-import { itPlans, mergeRows, twoZones } from "../support/table-tests.ts";
+import { itEnqueues, itPlans, mergeRows, twoZones } from "../support/table-tests.ts";
 
 const TSP1_KEY = getInitialPortKey("ts1", "tsp1");
 const chassis: FixtureRows = {
@@ -178,6 +178,30 @@ describe("an IC-NB transit router port", () => {
       ],
     },
     {
+      name: "without a chassis is registered by the leader",
+      given: mergeRows(twoZones(), transitRouterPort({ chassis: "" })),
+      operations: [
+        "icSb + Port_Binding logical_port=trp1, transit_switch=tr1, address=02:00:00:00:00:01, type=transit-router-port, nb_ic_uuid=tr1, availability_zone=az1, tunnel_key=1749 (leader)",
+      ],
+    },
+    {
+      name: "without a chassis is not registered by a non-leader",
+      given: mergeRows(twoZones(), transitRouterPort({ chassis: "" })),
+      leader: false,
+    },
+    {
+      name: "without a chassis gets its address from the leader, and stays in the zone that registered it",
+      given: mergeRows(
+        twoZones(),
+        transitRouterPort({ chassis: "" }),
+        routerBinding({ availability_zone: "az2", address: "02:00:00:00:00:09" }),
+      ),
+      operations: [
+        expectedRouterPort.replace("requested-chassis=gw1, ", ""),
+        "icSb ~ Port_Binding trp1: address=02:00:00:00:00:01 (leader)",
+      ],
+    },
+    {
       name: "is not registered by other zones",
       given: mergeRows(twoZones(), transitRouterPort({ chassis: "gw2" }), chassis),
     },
@@ -241,6 +265,104 @@ describe("an IC-NB transit router port", () => {
       name: "is ignored with an older schema",
       given: mergeRows(twoZones(), transitRouterPort(), chassis),
       without: ["icSb.Datapath_Binding.nb_ic_uuid"],
+    },
+  ]);
+});
+
+const remoteChassis: FixtureRows = {
+  sb: {
+    Encap: [{ _uuid: "e2", type: "geneve", ip: "172.16.0.2" }],
+    Chassis: [{ name: "gw2", encaps: ["e2"], other_config: { "is-remote": "true" } }],
+  },
+};
+
+/** The rows of a port with the key 5 that IC-NB places on gw2. Its NB row is on `parent`, and already names gw2. */
+const MOVED_PORTS = [
+  {
+    reconciler: transitSwitchPortReconciler,
+    name: "tsp1",
+    on: "ts1",
+    binding: switchBinding,
+    deletion: "nb - Logical_Switch_Port tsp1 in Logical_Switch",
+    rows: (parent = "ts1"): FixtureRows => ({
+      ...transitSwitchPort({ chassis: "gw2" }),
+      nb: {
+        Logical_Switch: [{ name: parent, other_config: { "interconn-ts": parent }, ports: ["tsp1"] }],
+        Logical_Switch_Port: [
+          {
+            name: "tsp1",
+            type: "remote",
+            addresses: ["02:00:00:00:00:01"],
+            options: { "interconn-tsp": "tsp1", "requested-chassis": "gw2", "requested-tnl-key": "5" },
+          },
+        ],
+      },
+    }),
+  },
+  {
+    reconciler: transitRouterPortReconciler,
+    name: "trp1",
+    on: "tr1",
+    binding: routerBinding,
+    deletion: "nb - Logical_Router_Port trp1 in Logical_Router",
+    rows: (parent = "tr1"): FixtureRows => ({
+      ...transitRouterPort({ chassis: "gw2" }),
+      nb: {
+        Logical_Router: [{ name: parent, options: { "interconn-tr": parent }, ports: ["trp1"] }],
+        Logical_Router_Port: [
+          {
+            name: "trp1",
+            mac: "02:00:00:00:00:01",
+            networks: ["10.5.0.1/24"],
+            options: { "interconn-tr": "trp1", "requested-chassis": "gw2", "requested-tnl-key": "5" },
+          },
+        ],
+      },
+    }),
+  },
+];
+
+describe.each(MOVED_PORTS)("$name, which has moved to another zone,", (port) => {
+  const { reconciler, name, on, binding, deletion, rows } = port;
+  const released = mergeRows(twoZones(), rows(), remoteChassis);
+  const other = { logical_port: "other", transit_switch: on, availability_zone: "az2", tunnel_key: 5 };
+  itPlans(reconciler, [
+    {
+      name: "is released without RBAC",
+      given: mergeRows(released, binding()),
+      operations: [`icSb - Port_Binding ${name} if availability_zone`],
+    },
+    { name: "is not released if its chassis is unknown", given: mergeRows(twoZones(), rows(), binding()) },
+    { name: "keeps its NB row until it is registered again", given: released },
+    {
+      name: "loses its NB row if another port takes its key",
+      given: mergeRows(released, { icSb: { Port_Binding: [other] } }),
+      operations: [`${deletion} ${on}`],
+    },
+    {
+      name: "loses its NB row if no zone has its chassis",
+      given: mergeRows(twoZones(), rows()),
+      operations: [`${deletion} ${on}`],
+    },
+    {
+      name: "loses its NB row on a former switch or router",
+      given: mergeRows(twoZones(), rows("former"), remoteChassis),
+      operations: [`${deletion} former`],
+    },
+  ]);
+  itEnqueues(reconciler, [
+    {
+      name: "is planned when another port takes its key",
+      given: released,
+      change: (zone) => zone.change("icSb", { insert: "Port_Binding", row: other }),
+      enqueues: [name],
+    },
+    {
+      name: "is not planned when another port fails over",
+      given: mergeRows(released, { icSb: { Port_Binding: [{ ...other, transit_switch: "ts9" }] } }),
+      change: (zone) =>
+        zone.change("icSb", { update: "Port_Binding", uuid: "other", row: { gateway: "gw2" } }),
+      enqueues: [],
     },
   ]);
 });
