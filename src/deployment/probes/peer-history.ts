@@ -3,7 +3,7 @@
  * evidence. With older schemas, a response leaves no trace, so the probe records it in IC-NB.
  */
 import { createCommentOperation } from "#core/connection/transaction-comment";
-import { REQUESTED_GRACE_KEY } from "#core/schema/keys/index";
+import { requestsGracePeriod } from "#core/model/index";
 import type { LeaderClient } from "./leader-client.ts";
 
 interface PeerContext {
@@ -33,7 +33,7 @@ export async function readPeerHistory({ zone, icNb, icSb }: PeerContext): Promis
   );
   const key = `interconn-responder-${row._uuid}`;
   return {
-    runsFromCron: gateways.some(REQUESTED_GRACE_KEY.has),
+    runsFromCron: requestsGracePeriod(gateways),
     hasResponded: row.nb_ic_cfg > 0 || global?.external_ids.has(key) === true,
     key,
   };

@@ -5,7 +5,7 @@
 import type { Transaction, Uuid } from "ovsdb-client-ts";
 import { setHas } from "ovsdb-client-ts/internal";
 import type { GatewayPriority, Schemas } from "#core/model/index";
-import { groupByKeys, hasDynamicRouting, memoizeByIdentity } from "#core/model/index";
+import { findFormerSwitchUuid, groupByKeys, hasDynamicRouting, memoizeByIdentity } from "#core/model/index";
 import { PreconditionError } from "#core/model/tables/database-edit";
 import {
   ADVERTISE_OPTION,
@@ -18,6 +18,8 @@ import {
 } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import { getInitialPortKey } from "#core/sync/plan/index";
+import { detectController } from "#deployment/state/controller-release";
+import type { LoadedZone } from "#deployment/state/deployment-state";
 import { setConfiguredPriority } from "../gateway/gateway-drain.ts";
 import { deriveMac } from "../ipam/address-pool.ts";
 import { diffGateways } from "./gateways.ts";
@@ -53,7 +55,7 @@ export interface AttachmentSpec {
   readonly options: ReadonlyMap<string, string | null>;
   /** Whether a new attachment enables route advertising and learning, unless the zone already sets these options. */
   readonly routes: boolean;
-  /** Whether the zone runs this project's controller, which keeps the tunnel key that a new port requests. */
+  /** Whether a new port requests its tunnel key; see `mayRequestKey`. */
   readonly requestsKey?: boolean;
 }
 
@@ -245,8 +247,19 @@ function addRouterPort(
 }
 
 /**
+ * Checks whether a new port on a transit switch can request its final tunnel key. OVN's controller ignores the
+ * request, and counts from 1 like ovn-northd. On the copy of a deleted switch, this project's controller would
+ * mistake a port with a key for a leftover, and withdraw it.
+ */
+export function mayRequestKey(zone: LoadedZone, transitSwitch: string): boolean {
+  return (
+    detectController(zone).kind === "ovn-ic-tools" &&
+    findFormerSwitchUuid(zone.view, transitSwitch) === undefined
+  );
+}
+
+/**
  * Adds the switch port, so that its tunnel key need not change: ovn-controller before 24.03.2 would keep the old key.
- * This project's controller chooses a hashed key. OVN's ignores a requested key, and counts from 1 like ovn-northd.
  */
 function addTransitSwitchPort(
   txn: NbTransaction,

@@ -12,14 +12,13 @@ import {
 } from "#core/schema/keys/index";
 import { suggestArgv } from "#core/util/suggested-commands";
 import { findConnectedRouterPort } from "#deployment/ports/resolved-ports";
-import { detectController } from "#deployment/state/controller-release";
 import { applyGatewayDrains } from "../gateway/gateway-drain.ts";
 import { describeDeniedReservations, isReservationDenied } from "../ipam/denied-reservations.ts";
 import { requireAddressPool } from "../ipam/reservations.ts";
 import type { ChangeRequest } from "../pipeline/index.ts";
 import { chooseAddresses } from "./addresses.ts";
 import type { AttachmentPorts, AttachmentSpec } from "./attach.ts";
-import { ensureAttachment, ensureLocalSwitch } from "./attach.ts";
+import { ensureAttachment, ensureLocalSwitch, mayRequestKey } from "./attach.ts";
 import {
   findChassisGroupErrors,
   findRouteOptionWarnings,
@@ -79,7 +78,7 @@ export async function planSwitchAttach(
     suggested: session.suggestGateways(zone),
     options: buildRouteOptions(options),
     routes: routes && routeWarnings.length === 0,
-    requestsKey: state !== undefined && detectController(state).kind === "ovn-ic-tools",
+    requestsKey: state !== undefined && mayRequestKey(state, ts),
   };
   const attachEdit: DatabaseEdit<"nb"> = {
     database: "nb",

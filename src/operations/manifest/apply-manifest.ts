@@ -8,9 +8,9 @@ import { shellQuote } from "#core/util/printable";
 import type { Problem } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
 import { suggestCommand } from "#core/util/suggested-commands";
-import { detectController } from "#deployment/state/controller-release";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isLoaded, isPeer } from "#deployment/state/deployment-state";
+import { mayRequestKey } from "../attach/attach.ts";
 import { getDefaultPortNames } from "../attach/port-names.ts";
 import { isReservationDenied } from "../ipam/denied-reservations.ts";
 import type {
@@ -198,7 +198,7 @@ function buildRequest(
       attachments,
       prune,
       defaultGateways: session.suggestGateways(zone),
-      requestsKey: detectController(state).kind === "ovn-ic-tools",
+      requestsKey: (transitSwitch: string) => mayRequestKey(state, transitSwitch),
     };
     requireKnownReferences(manifests, request, view);
     errors.push(findAttachmentErrors(request, state));

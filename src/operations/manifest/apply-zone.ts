@@ -31,8 +31,8 @@ export interface ZoneRequest {
   readonly prune: boolean;
   /** The zone's interconnection gateways, in order of preference. */
   readonly defaultGateways: readonly GatewayPriority[];
-  /** See `AttachmentSpec.requestsKey`. */
-  readonly requestsKey?: boolean;
+  /** Returns `AttachmentSpec.requestsKey` for a transit switch. */
+  readonly requestsKey?: (transitSwitch: string) => boolean;
 }
 
 /** A router's attachment to a transit switch, as declared in the manifest. */
@@ -135,7 +135,7 @@ function applyZone(txn: NbTransaction, request: ZoneRequest): void {
  */
 function applyAttachment(
   txn: NbTransaction,
-  { zone, defaultGateways, requestsKey = false }: ZoneRequest,
+  { zone, defaultGateways, requestsKey }: ZoneRequest,
   { owner, router, transitSwitch, spec }: DesiredAttachment,
   isDeclared: PortMatcher,
   index: number,
@@ -170,7 +170,7 @@ function applyAttachment(
     suggested,
     options: new Map(),
     routes: false,
-    requestsKey,
+    requestsKey: requestsKey?.(transitSwitch) ?? false,
   });
   if (result.isNew)
     txn.setKey("Logical_Switch_Port", result.switchPort, "external_ids", CREATOR_KEY.name, owner);

@@ -6,6 +6,7 @@
  * records the new identity only after the period. A run that is killed, or a record that is lost or invalid, can
  * therefore prolong the period, but cannot shorten it.
  */
+import type { Gateway } from "../../schema/ic-sb.ts";
 import {
   CONTROLLER_MODE_KEY,
   IC_SB_GRACE_PERIOD_KEY,
@@ -84,6 +85,11 @@ export function getRequestedGraceSeconds(view: ZoneView): number | null {
   const global = view.nb.NB_Global.first();
   if (CONTROLLER_MODE_KEY.get(global) !== "cron") return null;
   return getJobPeriodSeconds(getCronIntervalSeconds(global));
+}
+
+/** Checks whether a zone's IC-SB gateways request a grace period, which shows that the zone runs from cron. */
+export function requestsGracePeriod(gateways: readonly Pick<Gateway, "external_ids">[]): boolean {
+  return gateways.some(REQUESTED_GRACE_KEY.has);
 }
 
 /** Returns the longest period that another zone requests in IC-SB, in seconds, or null if there is no request. */

@@ -1,8 +1,10 @@
 /**
- * Detects a transit switch that was deleted and created again under the same name while the zone was behind.
+ * Detects the ports that are left over from a deleted transit switch whose name is in use again.
  *
- * A controller that sees the deletion deletes the zone's copy with its ports. A zone that has missed it would keep the
- * old tenant's routers on the new switch. Each copy therefore records which Transit_Switch row it represents.
+ * A controller that sees the deletion deletes the zone's copy with its ports. A zone that has missed it, or whose NB
+ * was restored, would keep the old tenant's routers on the new switch. Each copy therefore records which
+ * Transit_Switch row it represents. Another row does not prove another tenant, because a repair of IC-NB also inserts
+ * the switch again. The ports of the other zones decide between the two cases.
  */
 import {
   SWITCH_IDENTITY_KEY,
@@ -12,9 +14,8 @@ import {
 } from "../../schema/keys/index.ts";
 import type { LogicalSwitchPort } from "../../schema/nb.ts";
 import { findSwitchForTransitSwitch } from "../transit/transit-claims.ts";
-import { resolveTransitPort } from "../transit/transit-ports.ts";
 import type { ZoneView } from "../zone/zone-view.ts";
-import { isIcDatabaseReplaced } from "./ic-database-reset.ts";
+import { requestsGracePeriod } from "./ic-sb-grace-period.ts";
 
 /** Returns the value of `SWITCH_IDENTITY_KEY` for a transit switch, or undefined if IC-NB lacks one of its parts. */
 export function formatSwitchIdentity(view: ZoneView, transitSwitch: string): string | undefined {
@@ -33,28 +34,47 @@ export function findRecordedSwitchUuid(view: ZoneView, transitSwitch: string): s
   return database === view.icNb.IC_NB_Global.first()?._uuid ? uuid : undefined;
 }
 
-/** Returns the recorded UUID of a zone's copy if another row has the switch's name now. */
+/** Returns the recorded UUID of a zone's copy if that row no longer has the switch's name. */
 export function findFormerSwitchUuid(view: ZoneView, transitSwitch: string): string | undefined {
   const recorded = findRecordedSwitchUuid(view, transitSwitch);
-  const current = view.icNbIndexes.transitSwitchByName.get(transitSwitch);
-  return current === undefined || current._uuid === recorded ? undefined : recorded;
+  return recorded === view.icNbIndexes.transitSwitchByName.get(transitSwitch)?._uuid ? undefined : recorded;
 }
 
-/** Lists the ports that the zone had registered on a deleted switch with this name, and has not withdrawn yet. */
+/**
+ * Lists the ports that the zone had registered on a deleted switch with this name, and must withdraw from a new one.
+ * The result is valid only until the controller updates the ports of the copy.
+ */
 export function listLeftoverPorts(view: ZoneView, transitSwitch: string): LogicalSwitchPort[] {
   if (findFormerSwitchUuid(view, transitSwitch) === undefined) return [];
-  const ports = findSwitchForTransitSwitch(view, transitSwitch)?.ports ?? [];
-  return view.nb.Logical_Switch_Port.follow(ports).filter(
-    (port) => !WITHDRAWN_KEY.has(port) && wasRegistered(view, port, transitSwitch),
+  const ports = view.nb.Logical_Switch_Port.follow(
+    findSwitchForTransitSwitch(view, transitSwitch)?.ports ?? [],
   );
+  const remotePorts = ports.filter(({ type }) => type === "remote");
+  if (haveSurvived(view, transitSwitch, remotePorts)) return [];
+  return ports.filter((port) => !WITHDRAWN_KEY.has(port) && wasRegistered(port));
 }
 
-function wasRegistered(view: ZoneView, port: LogicalSwitchPort, transitSwitch: string): boolean {
-  // IC-NB decides about a declared port, and the other zone about a remote port.
-  if (port.type === "remote" || TRANSIT_SWITCH_PORT_OPTION.has(port)) return false;
-  const binding = view.icSbIndexes.portByName.get(port.name);
-  // After a reset of IC-SB, only the copied tunnel key shows a registration.
-  if (binding === undefined) return isIcDatabaseReplaced(view, "icSb") && TUNNEL_KEY_OPTION.has(port);
-  if (binding.transit_switch !== transitSwitch) return false;
-  return view.isOwnRow(binding) || resolveTransitPort(view, binding) !== undefined;
+/**
+ * Checks whether the remote ports of a copy suggest that no other zone has seen a deletion. A daemon that sees one
+ * deletes its ports from IC-SB. Cron jobs usually miss it, so the ports are no evidence if all zones use cron.
+ */
+function haveSurvived(view: ZoneView, transitSwitch: string, ports: readonly LogicalSwitchPort[]): boolean {
+  const zones = new Set([view.zone]);
+  for (const { name, addresses } of ports) {
+    const binding = view.icSbIndexes.portByName.get(name);
+    if (binding?.transit_switch !== transitSwitch || binding.address !== (addresses[0] ?? "")) return false;
+    zones.add(binding.availability_zone);
+  }
+  const runsDaemon = (zone: ZoneView["zone"]) =>
+    !requestsGracePeriod(view.icSbIndexes.gatewayByZone.find(zone));
+  return ports.length > 0 && [...zones].some(runsDaemon);
+}
+
+/**
+ * Checks whether a port's NB row has been registered. IC-SB cannot show that: a restored row has lost its binding,
+ * and a new row can have the name of an old binding. IC-NB decides about a declared port, and another zone about a
+ * remote port.
+ */
+function wasRegistered(port: LogicalSwitchPort): boolean {
+  return port.type !== "remote" && !TRANSIT_SWITCH_PORT_OPTION.has(port) && TUNNEL_KEY_OPTION.has(port);
 }

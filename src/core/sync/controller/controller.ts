@@ -185,9 +185,7 @@ export class Controller {
 
   #watchDatabase<D extends DatabaseName>(name: D): void {
     const { replica, client } = this.connections[name];
-    let isReloading = true;
     replica.subscribe((changes) => {
-      this.view.replacedSwitches.handleChanges(name, changes, isReloading);
       if (this.#tracksChanges) this.scheduler.handleChanges(name, changes, performance.now());
       for (const queue of this.#failoverQueues) queue.handleChanges(name, changes);
       this.#conditions.handleChanges(name, changes);
@@ -196,9 +194,7 @@ export class Controller {
         this.#probes.update(this.view);
       this.#scheduleTick();
     });
-    // A replica reports that it is complete after it has reported the changes of a reload.
     replica.onStateChange((complete) => {
-      isReloading = !complete;
       this.#conditions.invalidateAll();
       // If the schema changed while the connection was down, a full reconciliation pass is required.
       if (complete && this.connections[name].schemaChanged() && this.#phase.name === "reconnecting")

@@ -6,7 +6,6 @@ import { NO_IDENTITY } from "#core/model/zone/zone-identity";
 import type { ZoneViewOptions } from "#core/model/zone/zone-view";
 import { GraceTimers } from "./grace-timers.ts";
 import { ReassignedRowTracker } from "./reassigned-rows.ts";
-import { ReplacedSwitchTracker } from "./replaced-switches.ts";
 
 /** Scheduler state that affects reconciliation. */
 export interface ReconcileContext {
@@ -66,8 +65,6 @@ export class ControllerView extends ZoneView {
    * this tracker up to date.
    */
   readonly reassignedRows = new ReassignedRowTracker();
-  /** The transit switches that were replaced in one update. The controller keeps this tracker up to date. */
-  readonly replacedSwitches = new ReplacedSwitchTracker();
   /**
    * Whether the monitor conditions also select every IC-SB row that has an owner, so that the controller finds
    * all misowned rows. The controller keeps this flag up to date.

@@ -91,6 +91,7 @@ function planAll(
     if (reconciler.runsLast !== true) planItems(reconciler, settled);
     else if (!hasChanges())
       view.withContext({ icSbReset: { holdsRows: heldRows.length > 0 } }, () => planItems(reconciler));
+    if (reconciler.runsFirst === true && hasChanges()) break;
   }
   // Warn about held rows only if no other change is planned. After such a change, the rows may no longer need
   // to be deleted.

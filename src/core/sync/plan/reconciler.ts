@@ -127,6 +127,11 @@ export interface Reconciler {
    * zone name takes over the row, this zone stops using the row.
    */
   readonly ownsZoneRow?: boolean;
+  /**
+   * Whether the reconciler's writes are committed before any other reconciler plans for the same databases. Such a
+   * reconciler must be first in the list, and should rarely write.
+   */
+  readonly runsFirst?: boolean;
   /** Whether this reconciler runs only after the work items of all other reconcilers are done or stalled. */
   readonly runsLast?: boolean;
   /** Returns the display name of a work item. Default: the parts of its key. */

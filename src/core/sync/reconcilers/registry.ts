@@ -51,7 +51,6 @@ export const RECONCILERS: readonly Reconciler[] = [
  */
 export const CONTROLLER_RULES: ControllerRules = {
   reconcilers: [
-    // A port that is registered first would look like a port of the deleted switch.
     switchIdentityReconciler,
     ...RECONCILERS,
     flowRefreshReconciler,

@@ -10,6 +10,7 @@
  * - Nothing is planned while the scheduler is disabled or blocked (`isBlocked`).
  * - A reconciler is not planned while a table that it reads is incomplete, so missing rows never cause
  *   deletions. A reconciler with `partialTables` defers the affected items itself (`Plan.waitForRows`).
+ * - The writes of a `runsFirst` reconciler do not share a planning round with other items for the same databases.
  * - A `runsLast` reconciler is planned only when all other items are done or stalled.
  * - Each database has at most one transaction in flight, and no item that writes to it is planned meanwhile,
  *   so each plan reflects all earlier commits. An independent reconciler is planned meanwhile. Its writes
@@ -496,6 +497,7 @@ export class Scheduler {
         this.#addStaged(round, reconciler, staged, now);
         continue;
       }
+      const earlierOperations = operations;
       for (const item of this.#queue.itemsFor(reconciler)) {
         if (operations >= MAX_OPERATIONS) break;
         if (!isDue(item, now)) continue;
@@ -507,6 +509,8 @@ export class Scheduler {
         this.#plan(round, item, now);
         operations += round.operationCount - before;
       }
+      if (reconciler.runsFirst === true && operations > earlierOperations)
+        for (const database of reconciler.writes) round.reserved.add(database);
     }
   }
 

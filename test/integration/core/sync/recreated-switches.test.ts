@@ -1,10 +1,12 @@
 // A transit switch that is deleted and created again under the same name, on real servers.
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { runProgram } from "#client/test/fixtures/index";
 import { syncZone } from "#core/sync/pass/sync-zone";
 import type { Sandbox } from "#sandbox/index";
-import { backUpOnline, whileStopped } from "#test/harness/databases/reset";
+import { getDatabaseFile } from "#test/harness/databases/database-clients";
+import { backUpOnline, backUpRemote, whileStopped } from "#test/harness/databases/reset";
 import { createTempDirectory, runOvnIc } from "#test/harness/programs/ic-daemon";
 import { waitUntil } from "#test/harness/wait";
 import {
@@ -17,8 +19,13 @@ import {
   syncOnce,
 } from "#test/harness/zones/zones";
 
-const recreateSwitch = (sandbox: Sandbox) =>
-  sandbox.run("ovn-ic-nbctl", ["ts-del", "ts1", "--", "ts-add", "ts1"]);
+/** Deletes ts1 and adds it again. Only az2 processes the deletion. */
+async function recreateSwitch(sandbox: Sandbox): Promise<void> {
+  await sandbox.run("ovn-ic-nbctl", ["ts-del", "ts1"]);
+  await syncOnce(sandbox, "az2");
+  await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts1"]);
+  await syncOnce(sandbox, "az2");
+}
 
 async function readState(sandbox: Sandbox) {
   const ports = await selectRows(sandbox, "az1.nb", "Logical_Switch_Port", "name,external_ids");
@@ -53,13 +60,13 @@ test("a zone that has missed the deletion withdraws its port, until the mark is 
     "az1",
   );
   await syncOnce(sandbox, "az1");
-  expect(await readState(sandbox)).toEqual(ATTACHED);
+  expect(await readState(sandbox)).toEqual({ ...ATTACHED, learned: 0 });
 });
 
 test("a restore of IC-NB withdraws nothing, and the next reuse of the name is still detected", async () => {
   const sandbox = await startTwoSyncedZones();
   await (await backUpOnline(sandbox, "nb"))();
-  await syncOnce(sandbox, "az1");
+  for (const zone of ["az1", "az2"]) await syncOnce(sandbox, zone);
   expect(await readState(sandbox)).toEqual(ATTACHED);
   await recreateSwitch(sandbox);
   await syncOnce(sandbox, "az1");
@@ -80,12 +87,14 @@ test("a snapshot from before a restore of IC-NB undoes a deletion that the zone 
   expect(await readState(sandbox)).toEqual(ATTACHED);
 });
 
-test("a daemon keeps its port if one update replaces the switch, but not if a reconnect hides the order", async () => {
+test("daemons keep their ports if the switch is replaced in one update, or during a reconnect", async () => {
   const { sandbox, az1, az2, settled } = await startTwoZones();
-  await recreateSwitch(sandbox);
+  await sandbox.run("ovn-ic-nbctl", ["ts-del", "ts1", "--", "ts-add", "ts1"]);
   await settled();
   expect(await readState(sandbox)).toEqual(ATTACHED);
 
+  const readRecord = () => sandbox.run("ovn-nbctl", ["get", "Logical_Switch", "ts1", "external_ids"], "az1");
+  const record = await readRecord();
   const operations = [
     { op: "delete", table: "Transit_Switch", where: [] },
     { op: "insert", table: "Transit_Switch", row: { name: "ts1" } },
@@ -93,11 +102,60 @@ test("a daemon keeps its port if one update replaces the switch, but not if a re
   await whileStopped(sandbox, "nb", (file) =>
     runProgram("ovsdb-tool", ["transact", file, JSON.stringify(["OVN_IC_Northbound", ...operations])]),
   );
-  await waitUntil(async () => (await readState(sandbox)).isWithdrawn, "the port is withdrawn");
+  await waitUntil(async () => (await readRecord()) !== record, "the new switch is recorded");
   await waitUntil(
     () => [az1, az2].every(({ state }) => state === "active"),
     "the controllers have reconnected",
   );
   await settled();
+  expect(await readState(sandbox)).toEqual(ATTACHED);
+});
+
+test("a restored port is withdrawn without being registered on the new switch first", async () => {
+  const { sandbox, settled } = await startTwoZones();
+  const restore = await backUpRemote(sandbox.azs.get("az1")?.nb ?? "");
+  for (const command of ["ts-del", "ts-add"]) {
+    await sandbox.run("ovn-ic-nbctl", [command, "ts1"]);
+    await settled();
+  }
+  // With the port's binding in SB, the controller could register the port at once.
+  await sandbox.processes.get("az1/northd")?.stop();
+  await sandbox.run(
+    "ovn-sbctl",
+    [
+      "--id=@dp",
+      "create",
+      "Datapath_Binding",
+      "tunnel_key=99",
+      "--",
+      "create",
+      "Port_Binding",
+      "logical_port=ts1-az1",
+      "datapath=@dp",
+      "tunnel_key=1",
+    ],
+    "az1",
+  );
+  const readLog = () => readFileSync(getDatabaseFile(sandbox.icSb), "utf8");
+  const before = readLog().length;
+  await restore();
+  await waitUntil(async () => (await readState(sandbox)).isWithdrawn, "the port is withdrawn");
+  await sandbox.processes.get("az1/northd")?.start();
+  await settled();
   expect(await readState(sandbox)).toEqual(WITHDRAWN);
+  expect(readLog().slice(before)).not.toContain("ts1-az1");
+});
+
+test("a port that attach adds to the outdated copy of a cron zone is registered", async () => {
+  const sandbox = await startTwoSyncedZones();
+  for (const n of [1, 2]) await setGateway(sandbox, `az${n}`, `gw${n}`);
+  const runJob = () => syncZone({ environment: sandbox.env, zone: "az1", mode: "cron", cronInterval: 60 });
+  await runJob();
+  await sandbox.run("ovn-nbctl", ["lsp-del", "ts1-az1", "--", "lrp-del", "lr1-ts1"], "az1");
+  await recreateSwitch(sandbox);
+  const options = ["--switch-port=ts1-az1", "--address=169.254.100.1/24", "--yes", "--force"];
+  const { status, stdout, stderr } = await runOvnIc(sandbox, "attach", "az1/lr1", "ts1", ...options);
+  expect(status, stdout + stderr).not.toBe(1);
+  await runJob();
+  expect(await readState(sandbox)).toEqual({ ...ATTACHED, learned: 0 });
 });

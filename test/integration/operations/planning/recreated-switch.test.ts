@@ -1,13 +1,13 @@
 // Tests the changes of ts1 after az1 has missed the deletion of an earlier switch with that name.
 import { expect, test } from "vitest";
-import { formatReservationKey } from "#core/model/index";
+import { findRecordedSwitchUuid, formatReservationKey } from "#core/model/index";
 import { attachRouter } from "#operations/attach/attach-router";
 import { detachRouter } from "#operations/attach/detach-router";
 import type { Manifest } from "#operations/manifest/index";
 import { applyManifest } from "#operations/manifest/index";
 import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import { setRouterPort } from "#test/harness/analysis/fixture-mutations";
-import { missDeletion, withdrawPort } from "#test/unit/analysis/doctor/cases/ports";
+import { missDeletion, outdateRecord, withdrawPort } from "#test/unit/analysis/doctor/cases/ports";
 import type { PlannedDeployment } from "./planned-deployment.ts";
 import { addRouter, addTransitSwitch, usePlannedDeployments } from "./planned-deployment.ts";
 
@@ -66,7 +66,7 @@ test.each<[string, FixtureMutation, string]>([
   [
     "whose outdated copy has no port",
     (fixture) =>
-      missDeletion(
+      outdateRecord(
         fixture.add("az1.nb", "Logical_Switch", { name: "ts2", other_config: { "interconn-ts": "ts2" } }),
         "ts2",
       ),
@@ -75,6 +75,35 @@ test.each<[string, FixtureMutation, string]>([
 ])("attach joins a switch %s", async (_, mutate, transit) => {
   const deployment = await createDeployment(addTransitSwitch("ts2"), addRouter("az1", "red"), mutate);
   expect(await attach(deployment, "az1", "red", transit)).toMatchObject({ errors: [] });
+});
+
+test.each(COMMANDS)("%s requests no key on an outdated copy, and keeps its record", async (_, join) => {
+  const read = async (...mutations: FixtureMutation[]) => {
+    const deployment = await createDeployment(addRouter("az1", "red"), ...mutations);
+    const getRecord = () => findRecordedSwitchUuid(deployment.getView("az1"), "ts1");
+    const record = getRecord();
+    const { errors, plan } = await join(deployment, "az1", "red");
+    expect(errors).toEqual([]);
+    expect(getRecord()).toBe(record);
+    return plan.steps.some(({ rows }) => JSON.stringify(rows).includes("requested-tnl-key"));
+  };
+  expect([await read(), await read(outdateRecord)]).toEqual([true, false]);
+});
+
+test("apply may remove the leftover port in the change that adds a port", async () => {
+  const deployment = await createDeployment(missDeletion, addRouter("az1", "red"), (fixture) =>
+    fixture.set("az1.nb", "Logical_Switch_Port", "ts1-az1", { external_ids: { "ovn-ic-apply": "red" } }),
+  );
+  const manifest: Manifest = {
+    version: 1,
+    name: "red",
+    zones: { az1: { routers: { red: { transit_switches: { ts1: { switch_port: "ts1-red" } } } } } },
+  };
+  const { plan } = await deployment.run((session, options) =>
+    applyManifest(session, [manifest], { ...options, prune: true }),
+  );
+  expect(plan.errors).not.toContainEqual(expect.objectContaining({ code: "IC0427" }));
+  expect(deployment.listNames("az1", "Logical_Switch_Port")).not.toContain("ts1-az1");
 });
 
 test("attach ignores the outdated record of a zone that runs OVN's controller", async () => {

@@ -3,7 +3,7 @@ import { reportPortFaults } from "#analysis/doctor/reporting/report-port-faults"
 import type { Finding } from "#analysis/fixes/finding";
 import { completeSyncFixes, syncOnceFix } from "#analysis/fixes/fixes";
 import type { ChangeFinding, SimulatedChange } from "#analysis/fixes/simulated-change";
-import { listLeftoverPorts, switchPortRef } from "#core/model/index";
+import { findFormerSwitchUuid, listLeftoverPorts, switchPortRef } from "#core/model/index";
 import type { LogicalSwitchPort } from "#core/schema/nb";
 import { detectController } from "#deployment/state/controller-release";
 import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
@@ -27,8 +27,7 @@ export const portWithdrawn = defineCheck({
 });
 
 /** OVN's controller withdraws no ports, and does not update a record that this project's controller has left. */
-function listPortsToWithdraw(zone: LoadedZone | undefined, transitSwitch: string): LogicalSwitchPort[] {
-  if (zone === undefined) return [];
+function listPortsToWithdraw(zone: LoadedZone, transitSwitch: string): LogicalSwitchPort[] {
   const ports = listLeftoverPorts(zone.view, transitSwitch);
   return ports.length > 0 && detectController(zone).kind === "ovn-ic-tools" ? ports : [];
 }
@@ -53,12 +52,14 @@ function* findUnsafeJoins({ current, unchanged, after }: SimulatedChange): Gener
     ({ logical_port: name, transit_switch: transit }) =>
       unchanged.ic.icSbIndexes.portByName.get(name)?.transit_switch !== transit,
   );
+  // The simulation has updated the ports of the copy, so only the current state shows which are left over.
   for (const transit of new Set(added.map((binding) => binding.transit_switch)))
-    for (const zone of after.loadedZones.values()) {
-      // If the change itself creates the switch, only the later state shows the leftover ports.
-      const known = listPortsToWithdraw(current.loadedZones.get(zone.name), transit).map(({ name }) => name);
+    for (const zone of current.loadedZones.values()) {
+      const later = after.loadedZones.get(zone.name)?.view;
+      // A snapshot can restore the row that the copy represents.
+      if (later === undefined || findFormerSwitchUuid(later, transit) === undefined) continue;
       for (const port of listPortsToWithdraw(zone, transit)) {
-        if (!known.includes(port.name) && !current.ic.icSbIndexes.portByName.has(port.name)) continue;
+        if (later.nb.Logical_Switch_Port.get(port._uuid) === undefined) continue;
         const { fix, ...finding } = describeLeftover(current, zone, port, transit);
         const hints = [
           `let zone ${zone.name} synchronize, so that it withdraws the port, and then repeat the command`,

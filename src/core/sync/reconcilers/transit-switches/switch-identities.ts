@@ -5,18 +5,26 @@
  * The marks of the ports and the new record are written in one transaction. The `port-bindings` reconciler then
  * deletes the bindings of the marked ports, which also removes their routes.
  */
+import type { ZoneView } from "#core/model/index";
 import {
   findContendedTransitSwitch,
   findFormerSwitchUuid,
+  findMarkedTransitSwitch,
   findSwitchForTransitSwitch,
   formatSwitchIdentity,
   isColumnChanged,
+  isOptionChanged,
   listLeftoverPorts,
   oldAndNewRows,
+  requestsGracePeriod,
   switchPortRef,
 } from "#core/model/index";
-import { SWITCH_IDENTITY_KEY, TRANSIT_SWITCH_KEY, WITHDRAWN_KEY } from "#core/schema/keys/index";
-import type { ControllerView } from "#core/sync/plan/controller-view";
+import {
+  REQUESTED_GRACE_KEY,
+  SWITCH_IDENTITY_KEY,
+  TRANSIT_SWITCH_KEY,
+  WITHDRAWN_KEY,
+} from "#core/schema/keys/index";
 import type { Plan, Reconciler } from "#core/sync/plan/index";
 import { ALL_KEYS, updateRow } from "#core/sync/plan/index";
 import { suggestCommand } from "#core/util/suggested-commands";
@@ -25,7 +33,8 @@ export const switchIdentityReconciler: Reconciler = {
   name: "switch-identities",
   writes: ["nb"],
   dependsOnLeader: false,
-  // The ports matter only while the record is outdated, and then the work item is still queued.
+  // `port-bindings` would register the leftover ports again, and replace the remote ports that identify them.
+  runsFirst: true,
   watches: {
     icNb: {
       IC_NB_Global: (change) => (isColumnChanged(change, "_uuid") ? ALL_KEYS : []),
@@ -33,7 +42,25 @@ export const switchIdentityReconciler: Reconciler = {
     },
     nb: {
       Logical_Switch: (change) => oldAndNewRows(change).flatMap((row) => TRANSIT_SWITCH_KEY.get(row) ?? []),
-      Logical_Switch_Port: (change, view) => findContendedTransitSwitch(view, change),
+      Logical_Switch_Port: (change, view) => [
+        ...findContendedTransitSwitch(view, change),
+        ...filterRecreated(
+          view,
+          oldAndNewRows(change).flatMap((port) => findMarkedTransitSwitch(view, port) ?? []),
+        ),
+      ],
+    },
+    icSb: {
+      Port_Binding: (change, view) =>
+        filterRecreated(
+          view,
+          oldAndNewRows(change).map((binding) => binding.transit_switch),
+        ),
+      Gateway: (change) =>
+        requestsGracePeriod(oldAndNewRows(change)) &&
+        (isOptionChanged(change, REQUESTED_GRACE_KEY) || isColumnChanged(change, "availability_zone"))
+          ? ALL_KEYS
+          : [],
     },
   },
   keys: (view) => Array.from(view.icNb.Transit_Switch, ({ name }) => name),
@@ -42,8 +69,7 @@ export const switchIdentityReconciler: Reconciler = {
     const identity = formatSwitchIdentity(view, name);
     if (view.zone === null || copy === undefined || identity === undefined) return;
     const former = findFormerSwitchUuid(view, name);
-    if (former !== undefined && !view.replacedSwitches.has(name, former))
-      withdrawPorts(view, plan, name, former);
+    if (former !== undefined) withdrawPorts(view, plan, name, former);
     updateRow(view, plan, "nb", "Logical_Switch", copy, {
       columns: {},
       mapKeys: { external_ids: { [SWITCH_IDENTITY_KEY.name]: identity } },
@@ -52,7 +78,12 @@ export const switchIdentityReconciler: Reconciler = {
   },
 };
 
-function withdrawPorts(view: ControllerView, plan: Plan, transitSwitch: string, former: string): void {
+/** Selects the switches whose record is outdated. The plans of the others do not depend on ports. */
+function filterRecreated(view: ZoneView, names: readonly string[]): string[] {
+  return names.filter((name) => findFormerSwitchUuid(view, name) !== undefined);
+}
+
+function withdrawPorts(view: ZoneView, plan: Plan, transitSwitch: string, former: string): void {
   for (const port of listLeftoverPorts(view, transitSwitch)) {
     const cause = `port ${port.name} belongs to a deleted transit switch with the name ${transitSwitch}`;
     plan.warn({

@@ -84,12 +84,19 @@ const allowInbound = (dropped: string) => (fixture: DeploymentFixture) =>
 const FORMER_SWITCH = labelToUuid("icNb", "Transit_Switch", "former");
 
 /** Makes az1's copy of a transit switch represent a deleted switch with the same name. */
-export const missDeletion = (fixture: DeploymentFixture, name = "ts1") =>
+export const outdateRecord = (fixture: DeploymentFixture, name = "ts1") =>
   fixture.set("az1.nb", "Logical_Switch", name, {
     external_ids: {
       "interconn-ts-identity": `${labelToUuid("icNb", "IC_NB_Global", "IC_NB_Global")}/${FORMER_SWITCH}`,
     },
   });
+
+/** Like `outdateRecord`, while both zones publish that they run from cron. az2's port then does not save az1's. */
+export function missDeletion(fixture: DeploymentFixture): DeploymentFixture {
+  for (const gateway of ["gw1", "gw2"])
+    fixture.set("ic.sb", "Gateway", gateway, { external_ids: { "interconn-grace-seconds": "130" } });
+  return outdateRecord(fixture);
+}
 
 /** Withdraws az1's port on ts1, and removes the rows that the controllers then delete. */
 export const withdrawPort = (fixture: DeploymentFixture) =>
