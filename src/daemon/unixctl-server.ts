@@ -21,6 +21,8 @@ export interface UnixctlCommand {
   /** Argument synopsis for `list-commands`. */
   readonly usage: string;
   readonly args: readonly [min: number, max: number];
+  /** Removes the leading options, which do not count as arguments. @throws UnixctlError for an invalid option */
+  readonly skipOptions?: (words: readonly string[]) => readonly string[];
   /** Returns the reply. @throws UnixctlError with the text of an error reply. */
   run(args: readonly string[]): string | Promise<string>;
   /** Returns a structured reply for clients that requested JSON. */
@@ -161,12 +163,13 @@ export class UnixctlServer {
         error: `"${method}" is not a valid command (use "list-commands" to see a list of valid commands)`,
       };
     }
-    const args = params.filter((param) => typeof param === "string");
-    if (args.length < params.length) return { error: `"${method}" command has non-string argument` };
-    const [min, max] = command.args;
-    if (args.length < min) return { error: `"${method}" command requires at least ${min} arguments` };
-    if (args.length > max) return { error: `"${method}" command takes at most ${max} arguments` };
+    const words = params.filter((param) => typeof param === "string");
+    if (words.length < params.length) return { error: `"${method}" command has non-string argument` };
     try {
+      const args = command.skipOptions?.(words) ?? words;
+      const [min, max] = command.args;
+      if (args.length < min) return { error: `"${method}" command requires at least ${min} arguments` };
+      if (args.length > max) return { error: `"${method}" command takes at most ${max} arguments` };
       if (method === "set-options") peer.format = parseFormat(args) ?? peer.format;
       const result = await command.run(args);
       return command.json === undefined ? { result } : { result, json: command.json() };

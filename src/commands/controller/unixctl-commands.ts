@@ -122,6 +122,18 @@ function showMemory({ status }: Controller): string {
  */
 const DEFAULT_COMPUTE_LOG_THRESHOLD_MS = 500;
 
+/** The name of the only engine, as in OVN's ovn-ic. */
+const ENGINE_NAME = "ovn-ic-i-p";
+
+/** Removes a leading `--engine=NAME`. @throws UnixctlError if it names another engine */
+function skipEngineOption(words: readonly string[]): readonly string[] {
+  const name = /^--engine=(.*)$/s.exec(words[0] ?? "")?.[1];
+  if (name === undefined) return words;
+  if (name !== ENGINE_NAME)
+    throw new UnixctlError(`unknown engine "${name}"; the only engine is ${ENGINE_NAME}`);
+  return words.slice(1);
+}
+
 function createIncEngineCommands({ controller, stats, log }: UnixctlContext): UnixctlCommand[] {
   const stopwatches = new Stopwatches(stats.stages.map(({ name }) => name));
   let slow = DEFAULT_COMPUTE_LOG_THRESHOLD_MS;
@@ -142,8 +154,7 @@ function createIncEngineCommands({ controller, stats, log }: UnixctlContext): Un
       return "";
     },
   });
-  return [
-    ...stopwatches.commands,
+  const engineCommands: UnixctlCommand[] = [
     createToggle("inc-engine/enable-stopwatch", true),
     createToggle("inc-engine/disable-stopwatch", false),
     noArgCommand("inc-engine/recompute", () => {
@@ -178,6 +189,11 @@ function createIncEngineCommands({ controller, stats, log }: UnixctlContext): Un
       args: [0, 1],
       run: () => stopwatches.names.map((name) => `${name}\n`).join(""),
     },
+  ];
+  return [
+    ...stopwatches.commands,
+    noArgCommand("inc-engine/list-engines", () => `${ENGINE_NAME}\n`),
+    ...engineCommands.map((command) => ({ ...command, skipOptions: skipEngineOption })),
   ];
 }
 

@@ -140,6 +140,24 @@ test("the control socket reports full passes, incremental runs and timings", asy
   expect(await stat("recompute")).toBe(0);
 });
 
+test("the inc-engine commands accept the engine that list-engines prints, and no other", async () => {
+  const daemon = await start();
+  expect(await runAppctl(daemon, "inc-engine/list-engines")).toBe("ovn-ic-i-p\n");
+  for (const [command, ...args] of [
+    ["recompute"],
+    ["clear-stats"],
+    ["compute-log-timeout", "500"],
+    ["show-stats", "availability-zone", "cancel"],
+    ["list-stopwatches"],
+    ["disable-stopwatch", "availability-zone"],
+    ["enable-stopwatch"],
+  ]) {
+    const run = (...option: string[]) => daemon.appctl("--", `inc-engine/${command}`, ...option, ...args);
+    expect(await run("--engine=ovn-ic-i-p"), command).toEqual({ ...(await run()), status: 0 });
+    expect(await run("--engine=other"), command).toMatchObject({ status: 2 });
+  }
+});
+
 test("SIGHUP reopens the log, SIGUSR1, SIGUSR2 and SIGPIPE are ignored, and SIGTERM exits cleanly", async () => {
   const daemon = await start();
   await waitForLogLine(daemon, ACTIVE_LOG_LINE);

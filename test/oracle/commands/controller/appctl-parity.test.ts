@@ -146,7 +146,9 @@ describe.each(RELEASES)("as OVN %s", (release) => {
   test("list-commands includes all of OVN's commands with the same arguments", async () => {
     const [c, toolkit] = await startBoth(release);
     const lines = async (daemon: DetachedDaemon) => (await daemon.appctl("list-commands")).stdout.split("\n");
-    const [expected, received] = [await lines(c), await lines(toolkit)];
+    const expected = await lines(c);
+    // No release has this command yet.
+    const received = (await lines(toolkit)).filter((line) => !line.includes("inc-engine/list-engines"));
     const without2609 = received
       .filter((line) => !/(enable|disable)-stopwatch/.test(line))
       .map((line) => line.replace("[ NAME | -t|--threshold N [unit] ]", "[NAME]"));
