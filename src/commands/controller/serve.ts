@@ -18,7 +18,7 @@ import type { UnixctlCommand } from "#daemon/unixctl-server";
 import { createVlogCommands } from "#daemon/vlog-commands";
 import { closeInspector } from "#platform/inspector";
 import { letYoungGenerationGrow, setUpV8 } from "#platform/v8-tuning";
-import { warnIfPeerValidationDisabled } from "../shared/index.ts";
+import { logKeyPairWarnings, warnIfPeerValidationDisabled } from "../shared/index.ts";
 import { formatOvnIcVersion, PROGRAM_NAME } from "../shared/version.ts";
 import { ControllerStats } from "./controller-stats.ts";
 import { createLoggingCallbacks, logTransactions } from "./event-logging.ts";
@@ -57,6 +57,7 @@ export async function runControllerDaemon(
   if (settings.metricsListen !== null) await importMetrics();
   if (settings.user !== null) dropPrivileges(lookUpUser(settings.user), log.file);
   requireValidControllerRemotes({ ...settings, tls: shareTls(settings.tls) });
+  logKeyPairWarnings(log);
   const directory = getRunDirectory(environment);
   const pidfile = await createDaemonPidfile(settings, directory, log);
   let exit: () => void = () => undefined;

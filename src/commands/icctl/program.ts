@@ -1,13 +1,15 @@
 import { Command, CommanderError } from "commander";
+import { setKeyPairWarningHandler } from "ovsdb-client-ts/internal";
 import { formatHintLines } from "#commands/shared/hints";
 import { setDefaultComment } from "#core/connection/transaction-comment";
 import type { Clock } from "#core/util/clock";
-import { shellQuote } from "#core/util/printable";
+import { shellQuote, toPrintable } from "#core/util/printable";
 import { ProblemError } from "#core/util/problem";
 import { setSuggestedConfig, setSuggestedSources } from "#core/util/suggested-commands";
 import { setCommandClock } from "../shared/command-clock.ts";
 import { installJsonErrorHandlers, recordFailure, requestsJson } from "../shared/json-errors.ts";
 import { print } from "../shared/output.ts";
+import { writeEscaped } from "../shared/write-escaped.ts";
 import { addHelpFooter, formatMainHelp, listUsageHints } from "./help.ts";
 import { requireOptionValues } from "./option-values.ts";
 import type { Subcommand } from "./subcommands.ts";
@@ -31,6 +33,7 @@ export async function runCommandLine(
 ): Promise<void> {
   setCommandClock(clock);
   setDefaultComment(`ovn-icctl: ${shellQuote(words)}`);
+  setKeyPairWarningHandler((text) => writeEscaped(2, `ovn-icctl: warning: ${toPrintable(text)}\n`));
   const program = await createProgram(subcommand);
   program.hook("preAction", (_, action) => {
     const options = action.optsWithGlobals<{ config?: string; from?: string[]; httpTokenFile?: string }>();

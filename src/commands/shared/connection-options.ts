@@ -18,6 +18,7 @@ const TLS_HELP: Readonly<Record<TlsSettingName, readonly [argument: string, text
   "ssl-protocols": ["PROTOCOLS", "Allowed TLS versions"],
   "ssl-ciphers": ["CIPHERS", "Allowed TLS 1.2 ciphers"],
   "ssl-ciphersuites": ["SUITES", "Allowed TLS 1.3 cipher suites"],
+  "ssl-groups": ["GROUPS", "Allowed TLS key exchange groups"],
   "ssl-server-name": ["NAME", "Server name to send (SNI)"],
   "ssl-check-name": ["", "Verify that the server's certificate matches the server name or the remote's host"],
 };

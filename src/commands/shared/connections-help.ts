@@ -19,6 +19,7 @@ SSL/TLS options:
                             with TLSv1.2
   --ssl-ciphersuites=SUITES list of SSL/TLS ciphersuites to
                             enable with TLSv1.3 and later
+  --ssl-groups=GROUPS       list of key exchange groups to enable
   --ssl-server-name=NAME    server name for TLS Server Name
                             Indication (SNI)
   --ssl-check-name        verify that the certificate matches NAME or HOST

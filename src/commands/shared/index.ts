@@ -3,5 +3,5 @@ export { CONNECTION_METHODS_HELP } from "./connections-help.ts";
 export { CommandError, formatInternalError, installUncaughtExceptionHandler } from "./errors.ts";
 export { type OptionSpec, option, readOptions } from "./getopt.ts";
 export { applyLogLevelSpec, checkSyslogMethod, getDefaultLogFile } from "./logging.ts";
-export { TLS_OPTIONS, warnIfPeerValidationDisabled } from "./tls.ts";
+export { logKeyPairWarnings, TLS_OPTIONS, warnIfPeerValidationDisabled } from "./tls.ts";
 export { writeEscaped } from "./write-escaped.ts";

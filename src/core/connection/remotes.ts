@@ -1,7 +1,13 @@
 import { resolve } from "node:path";
 import type { TlsOptions } from "ovsdb-client-ts";
 import { ConnectionError } from "ovsdb-client-ts";
-import { checkCredentials, formatRemote, getCipherOptions, parseRemotes } from "ovsdb-client-ts/internal";
+import {
+  checkCredentials,
+  formatRemote,
+  getCipherOptions,
+  getGroupOptions,
+  parseRemotes,
+} from "ovsdb-client-ts/internal";
 import type { DatabaseName } from "../util/default-remotes.ts";
 import { DATABASE_NAMES } from "../util/default-remotes.ts";
 import { ProblemError } from "../util/problem.ts";
@@ -32,9 +38,12 @@ export function requireValidRemotes(lists: Iterable<string | undefined>, tls?: R
   });
 }
 
-/** Validates the cipher options, which no later connection attempt could use. @throws ProblemError */
-export function requireValidCiphers(tls: Readonly<TlsOptions>): void {
-  requireValidSettings(() => getCipherOptions(tls));
+/** Validates the ciphers and groups, which no later connection attempt could use. @throws ProblemError */
+export function requireValidAlgorithms(tls: Readonly<TlsOptions>): void {
+  requireValidSettings(() => {
+    getCipherOptions(tls);
+    getGroupOptions(tls);
+  });
 }
 
 function requireValidSettings(validate: () => void): void {

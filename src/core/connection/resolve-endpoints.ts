@@ -17,7 +17,7 @@ import type { DeploymentConfig } from "./config-file.ts";
 import { EMPTY_CONFIG, findZoneHeaderLine, getDefaultConfigPath, loadConfig } from "./config-file.ts";
 import type { DatabaseEndpoint, DeploymentEndpoints, ZoneEndpoints } from "./endpoints.ts";
 import type { TlsByDatabase } from "./remotes.ts";
-import { requireValidCiphers, requireValidRemotes, shareRemote } from "./remotes.ts";
+import { requireValidAlgorithms, requireValidRemotes, shareRemote } from "./remotes.ts";
 
 /**
  * Where to find the databases. These options override the config file, and the config file overrides the
@@ -318,7 +318,7 @@ export class EndpointResolver {
   #complete(endpoint: DatabaseEndpoint): DatabaseEndpoint {
     requireValidRemotes([endpoint.remotes]);
     const tls = { ...this.#config.tls, ...endpoint.tls, ...omitUndefined(this.#options.tls ?? {}) };
-    requireValidCiphers(tls);
+    requireValidAlgorithms(tls);
     return { ...endpoint, tls };
   }
 

@@ -13,6 +13,7 @@ export const TLS_SETTINGS = {
   "ssl-protocols": "protocols",
   "ssl-ciphers": "ciphers",
   "ssl-ciphersuites": "ciphersuites",
+  "ssl-groups": "groups",
   "ssl-server-name": "serverName",
   "bootstrap-ca-cert": "bootstrapCaCert",
   "ssl-check-name": "checkName",

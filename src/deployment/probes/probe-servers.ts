@@ -6,7 +6,12 @@
 import { X509Certificate } from "node:crypto";
 import type { TlsOptions } from "ovsdb-client-ts";
 import type { Connection } from "ovsdb-client-ts/internal";
-import { fetchPeerCertificates, getPeerCertificates, readPemFile } from "ovsdb-client-ts/internal";
+import {
+  fetchPeerCertificates,
+  findCertificateInUse,
+  getPeerCertificates,
+  readPemFile,
+} from "ovsdb-client-ts/internal";
 import type { DatabaseServers, ProbeLimits } from "#core/connection/database-servers";
 import type { ServerConnection } from "#core/connection/server-connection";
 import { findSchemaVersion, getFirstRow } from "#core/connection/server-connection";
@@ -88,19 +93,22 @@ async function readServerCertificates(
   );
 }
 
-/** Reads the local certificates. Unreadable files are reported when connecting, not here. */
-function readCertificateFiles({ certificate, caCert, bootstrapCaCert }: TlsOptions): CertificateFile[] {
+/** Reads the local certificates that are in use. Unreadable files are reported when connecting, not here. */
+function readCertificateFiles(tls: TlsOptions): CertificateFile[] {
+  const { certificate, caCert, bootstrapCaCert } = tls;
   const ca = caCert ?? bootstrapCaCert;
   const files = [
-    ...(certificate === undefined ? [] : [["certificate", certificate] as const]),
-    ...(ca === undefined || ca === "none" ? [] : [["ca-cert", ca] as const]),
+    ...(certificate === undefined
+      ? []
+      : [["certificate", certificate, () => findCertificateInUse(tls)] as const]),
+    ...(ca === undefined || ca === "none" ? [] : [["ca-cert", ca, () => readPemFile(ca)] as const]),
   ];
-  return files.map(([option, file]) => ({ option, file, certificates: readCertificates(file) }));
+  return files.map(([option, file, read]) => ({ option, file, certificates: readCertificates(read) }));
 }
 
-function readCertificates(file: string): CertificateInfo[] {
+function readCertificates(read: () => Buffer | undefined): CertificateInfo[] {
   try {
-    const text = readPemFile(file).toString("latin1");
+    const text = read()?.toString("latin1") ?? "";
     const parts = text.match(/-----BEGIN CERTIFICATE-----.*?-----END CERTIFICATE-----/gs) ?? [];
     return parts.map((part) => describeCertificate(new X509Certificate(part)));
   } catch {

@@ -24,6 +24,7 @@ option and a row type for each table.
   -p, --private-key FILE        Private key for ssl: remotes
   -c, --certificate FILE        Certificate for ssl: remotes
   -C, --ca-cert FILE            CA certificate for ssl: remotes
+  --ssl-groups GROUPS           Allowed TLS key exchange groups, colon separated
   -h, --help
 `;
 
@@ -37,6 +38,7 @@ const OPTIONS = {
   "private-key": { type: "string", short: "p" },
   certificate: { type: "string", short: "c" },
   "ca-cert": { type: "string", short: "C" },
+  "ssl-groups": { type: "string" },
   help: { type: "boolean", short: "h" },
 } as const;
 
@@ -77,7 +79,12 @@ async function generate(argv: readonly string[]): Promise<CliResult> {
   if (values.check === true && output === undefined) return errorResult("--check requires --output FILE");
   const json = await readSchema(source, {
     database: values.database,
-    tls: { privateKey: values["private-key"], certificate: values.certificate, caCert: values["ca-cert"] },
+    tls: {
+      privateKey: values["private-key"],
+      certificate: values.certificate,
+      caCert: values["ca-cert"],
+      groups: values["ssl-groups"],
+    },
     timeout: REQUEST_TIMEOUT_MS,
   });
   const text = generateSchemaModule(canonicalizeSchema(json), {

@@ -38,7 +38,10 @@ export {
 export { waitFor } from "../support/wait.ts";
 export { getCipherOptions } from "../transport/ciphers.ts";
 export { fetchPeerCertificates } from "../transport/connect.ts";
+export { getGroupOptions } from "../transport/groups.ts";
 export { findKeyMaterialError } from "../transport/key-material.ts";
+export { findCertificateInUse } from "../transport/key-pair.ts";
+export { setKeyPairWarningHandler } from "../transport/key-pair-warning.ts";
 export { formatRemote, type PassiveRemote, parseRemotes } from "../transport/remote.ts";
 export { checkCredentials, TLS_OPTIONS } from "../transport/tls.ts";
 export { isSequentialUuid } from "../txn/uuids.ts";

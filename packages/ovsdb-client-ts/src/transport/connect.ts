@@ -20,13 +20,7 @@ import type { ActiveRemote } from "./remote.ts";
 import { formatRemote, parseRemote } from "./remote.ts";
 import { describeSocketError, END_OF_FILE, setCertificateFiles } from "./socket-errors.ts";
 import type { Credentials, TlsOptions } from "./tls.ts";
-import {
-  findKeyPairError,
-  findNameMismatch,
-  getSniName,
-  loadCredentials,
-  loadCredentialsToBootstrap,
-} from "./tls.ts";
+import { findNameMismatch, getSniName, loadCredentials, loadCredentialsToBootstrap } from "./tls.ts";
 
 export interface ConnectOptions {
   tls?: TlsOptions;
@@ -149,10 +143,7 @@ function openTls(remote: TlsRemote, options: TlsOptions, credentials: Credential
       ...credentials,
     });
   } catch (error) {
-    // The key and certificate files were readable, but OpenSSL rejected either their contents or the cipher
-    // list.
-    const peer = formatRemote(remote);
-    throw findKeyPairError(peer, options) ?? toConnectionError(peer, asError(error));
+    throw toConnectionError(formatRemote(remote), asError(error));
   }
 }
 

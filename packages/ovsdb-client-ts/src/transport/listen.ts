@@ -10,7 +10,7 @@ import type { PassiveRemote } from "./remote.ts";
 import { formatRemote } from "./remote.ts";
 import { describeSocketError } from "./socket-errors.ts";
 import type { TlsOptions } from "./tls.ts";
-import { findKeyPairError, findNameMismatch, loadCredentials, loadCredentialsToBootstrap } from "./tls.ts";
+import { checkCredentials, findNameMismatch, loadCredentials } from "./tls.ts";
 
 export interface ListenHandlers {
   /**
@@ -80,8 +80,7 @@ export async function listen(
  * @throws ConnectionError
  */
 function checkListenerTlsOptions(name: string, tls: TlsOptions): void {
-  if (findCaFileToBootstrap(name, tls) === null) loadCredentials(name, tls);
-  else loadCredentialsToBootstrap(name, tls);
+  checkCredentials(name, tls);
   if (tls.checkName === true && tls.serverName === undefined) {
     const reason = "to check peer certificate names, a passive remote requires a server name";
     throw new ConnectionError(`${name}: ${reason}`, { remote: name, reason });
@@ -151,7 +150,6 @@ function acceptTls(
     tls.on("tlsClientError", refuse);
     tls.emit("connection", socket);
   } catch (error) {
-    const keyPairError = error instanceof ConnectionError ? null : findKeyPairError(peer, options);
-    refuse(keyPairError ?? (error instanceof Error ? error : new Error(String(error))));
+    refuse(error instanceof Error ? error : new Error(String(error)));
   }
 }

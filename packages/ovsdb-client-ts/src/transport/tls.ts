@@ -5,26 +5,30 @@
  * the server. A verification failure is always an error.
  *
  * The files are reread for each connection, so rotated certificates take effect on the next connection.
+ * The last valid key and certificate outlive their files. The CA certificates do not, because a CA that was
+ * removed must stop being trusted.
  */
 
-import type { KeyObject } from "node:crypto";
-import { createPrivateKey, X509Certificate } from "node:crypto";
 import { isIP } from "node:net";
 import type { PeerCertificate, SecureContextOptions } from "node:tls";
 import { checkServerIdentity } from "node:tls";
 import type { Rule } from "../support/arguments.ts";
 import { is } from "../support/arguments.ts";
 import { ConnectionError } from "../support/errors.ts";
-import { readPemFile } from "../support/read-file.ts";
 import { findCaFileToBootstrap } from "./bootstrap-ca.ts";
 import { getCipherOptions } from "./ciphers.ts";
+import { getGroupOptions } from "./groups.ts";
 import { findKeyMaterialError } from "./key-material.ts";
-import { describeSocketError } from "./socket-errors.ts";
+import { loadKeyPair } from "./key-pair.ts";
+import { parseCertificate, readPem, throwTlsError } from "./pem-files.ts";
 
 export interface TlsOptions {
   /** PEM file with the private key (`--private-key`). */
   privateKey?: string;
-  /** PEM file with the matching certificate (`--certificate`). */
+  /**
+   * PEM file with the matching certificate (`--certificate`). If the two files later become mismatched, empty or
+   * missing, the process keeps the last valid pair, and emits a warning with the code `OVSDB_INVALID_KEY_PAIR`.
+   */
   certificate?: string;
   /** PEM file with the trusted CA certificates (`--ca-cert`). "none" disables peer verification. */
   caCert?: string;
@@ -40,6 +44,11 @@ export interface TlsOptions {
   ciphers?: string;
   /** `--ssl-ciphersuites`: names of TLS 1.3 suites, colon separated. Bun always offers all of its suites. */
   ciphersuites?: string;
+  /**
+   * `--ssl-groups`: names of key exchange groups, colon separated, such as "X25519MLKEM768:X25519". Groups that
+   * the runtime lacks are skipped, but one must remain. Default: the runtime's groups.
+   */
+  groups?: string;
   /** `--ssl-server-name`: the name sent as SNI. Defaults to the remote's host if that host is a DNS name. */
   serverName?: string;
   /**
@@ -60,6 +69,7 @@ export const TLS_OPTIONS = is.object<TlsOptions>({
   protocols: is.string,
   ciphers: is.string,
   ciphersuites: is.string,
+  groups: is.string,
   serverName: is.string,
   checkName: is.boolean,
 });
@@ -130,24 +140,16 @@ export function loadCredentialsToBootstrap(peer: string, options: TlsOptions): C
 }
 
 function loadOwnCredentials(peer: string, options: TlsOptions): SecureContextOptions {
-  if (options.privateKey === undefined) throwTlsError(peer, "a private key must be configured to use TLS");
-  if (options.certificate === undefined) throwTlsError(peer, "a certificate must be configured to use TLS");
-  const key = readPem(peer, "private key", options.privateKey);
-  const cert = readPem(peer, "certificate", options.certificate);
-  // Check for an empty key or certificate file. If either file is empty, Node.js behaves as if no credentials
-  // were configured. Without this check, the only symptom would be that the server rejects the connection.
-  if (key.length === 0 || cert.length === 0) checkKeyPair(peer, options);
   return {
-    key,
-    cert,
+    ...loadKeyPair(peer, options),
     ...parseProtocols(options.protocols ?? "TLSv1.2+"),
     ...getCipherOptions(options),
+    ...getGroupOptions(options),
   };
 }
 
 /**
- * Validates TLS options without connecting: the files must be readable and valid, and the key must match the
- * certificate.
+ * Validates TLS options without connecting: the next connection must have a valid key pair and CA file.
  *
  * @param peer remote name for error messages
  * @throws ConnectionError
@@ -156,30 +158,6 @@ function loadOwnCredentials(peer: string, options: TlsOptions): SecureContextOpt
 export function checkCredentials(peer: string, options: TlsOptions): void {
   if (findCaFileToBootstrap(peer, options) === null) loadCredentials(peer, options);
   else loadCredentialsToBootstrap(peer, options);
-  checkKeyPair(peer, options);
-}
-
-/**
- * Returns an error that identifies the invalid key or certificate file, or null if both files are valid.
- * @example throw findKeyPairError(peer, options) ?? error;
- */
-export function findKeyPairError(peer: string, options: TlsOptions): ConnectionError | null {
-  try {
-    checkKeyPair(peer, options);
-    return null;
-  } catch (error) {
-    return error instanceof ConnectionError ? error : null;
-  }
-}
-
-function checkKeyPair(peer: string, { privateKey = "", certificate = "" }: TlsOptions): void {
-  const key = parsePem(
-    () => createPrivateKey(readPem(peer, "private key", privateKey)),
-    () => throwTlsError(peer, `the private key file ${privateKey} contains no usable key`),
-  );
-  const own = parseCertificate(peer, "certificate", certificate, readPem(peer, "certificate", certificate));
-  if (!own.checkPrivateKey(key))
-    throwTlsError(peer, `the private key ${privateKey} does not match the certificate ${certificate}`);
 }
 
 /**
@@ -190,23 +168,6 @@ function readCa(peer: string, file: string): Buffer {
   const pem = readPem(peer, "CA certificate", file);
   parseCertificate(peer, "CA certificate", file, pem);
   return pem;
-}
-
-/** Parses the first certificate in a file. */
-function parseCertificate(peer: string, what: string, file: string, pem: Buffer): X509Certificate {
-  return parsePem(
-    // As bytes, a DER file would pass here, although the TLS library accepts only PEM.
-    () => new X509Certificate(pem.toString()),
-    () => throwTlsError(peer, `the ${what} file ${file} contains no certificate`),
-  );
-}
-
-function parsePem<T extends KeyObject | X509Certificate>(parse: () => T, refuse: () => never): T {
-  try {
-    return parse();
-  } catch {
-    return refuse();
-  }
 }
 
 /**
@@ -234,18 +195,4 @@ export function findNameMismatch(
  */
 export function getSniName(options: TlsOptions, host: string): string {
   return options.serverName ?? (isIP(host.replace(/%.*/, "")) === 0 ? host : "");
-}
-
-function readPem(peer: string, what: string, file: string): Buffer {
-  if (file === "") throwTlsError(peer, `the name of the ${what} file is empty`);
-  try {
-    return readPemFile(file);
-  } catch (error) {
-    const reason = error instanceof Error ? describeSocketError(error) : String(error);
-    return throwTlsError(peer, `cannot read the ${what} file ${file}: ${reason}`, error);
-  }
-}
-
-function throwTlsError(remote: string, reason: string, cause?: unknown): never {
-  throw new ConnectionError(`${remote}: ${reason}`, { remote, reason, cause });
 }

@@ -3,6 +3,7 @@
 import {
   CommandError,
   getDefaultLogFile,
+  logKeyPairWarnings,
   warnIfPeerValidationDisabled,
   writeEscaped,
 } from "#commands/shared/index";
@@ -86,6 +87,7 @@ function openLog(
     // The error has no message because `openFile` has already logged a warning.
     if (!log.openFile(path) && file !== null) throw new CommandError("");
   }
+  logKeyPairWarnings(log);
   warnIfPeerValidationDisabled(log, tls.caCert, tls.bootstrapCaCert);
   return log;
 }

@@ -4,7 +4,7 @@ import { DATABASE_LABELS, DATABASE_NAMES, describeOrphans } from "#core/model/in
 import { describeNameMismatch } from "../plan/name-mismatch.ts";
 import { describeUnnamedZone } from "../reconcilers/index.ts";
 import type { Scheduler } from "../scheduler/index.ts";
-import type { CertificateFile } from "./certificate-file.ts";
+import type { CertificateValidity } from "./certificate-validity.ts";
 import type { DatabaseConnections } from "./connections.ts";
 import type { EchoProbe } from "./echo-probe.ts";
 import type { ControllerState } from "./options.ts";
@@ -29,7 +29,7 @@ export interface InstanceState {
   readonly scheduler: Scheduler;
   readonly echoProbes: Readonly<Record<DatabaseName, EchoProbe>>;
   /** The certificate of each database that is reached over TLS. */
-  readonly certificates: ReadonlyMap<DatabaseName, CertificateFile>;
+  readonly certificates: ReadonlyMap<DatabaseName, CertificateValidity>;
   /** Checks whether the replica is complete and contains the expected database. */
   isUsable(database: DatabaseName): boolean;
   /** Returns why SB or the IC databases do not belong to the zone of NB, or null. */

@@ -15,7 +15,7 @@ import {
 import { hasBehavior } from "#core/model/releases/releases";
 import { getOrCreate } from "#core/util/maps";
 import type { ControllerView } from "../plan/controller-view.ts";
-import { CertificateFile } from "./certificate-file.ts";
+import { CertificateValidity } from "./certificate-validity.ts";
 import { ChallengeResponder } from "./challenge-responder.ts";
 import { EchoProbe } from "./echo-probe.ts";
 import type { InstanceProblem, InstanceState } from "./instance-problems.ts";
@@ -63,8 +63,8 @@ export class LivenessReporter {
   readonly #cronInterval: string | null;
   readonly #echoProbes: InstanceState["echoProbes"];
   readonly #certificates: InstanceState["certificates"];
-  /** The distinct files of `#certificates`, by path. The databases usually share a certificate. */
-  readonly #certificateFiles = new Map<string, CertificateFile>();
+  /** The distinct values of `#certificates`, by TLS options. The databases usually share a certificate. */
+  readonly #distinctCertificates = new Map<string, CertificateValidity>();
   readonly #sbResponder: ChallengeResponder;
   readonly #standbyResponder: ChallengeResponder;
   readonly #icSbResponder: ChallengeResponder;
@@ -93,9 +93,10 @@ export class LivenessReporter {
     };
     this.#certificates = new Map(
       DATABASE_NAMES.flatMap((name) => {
-        const path = usesTls(remotes[name]) ? tls?.[name].certificate : undefined;
-        if (path === undefined) return [];
-        return [[name, getOrCreate(this.#certificateFiles, path, () => new CertificateFile(path))] as const];
+        const own = usesTls(remotes[name]) ? tls?.[name] : undefined;
+        if (own?.certificate === undefined) return [];
+        const create = () => new CertificateValidity(own);
+        return [[name, getOrCreate(this.#distinctCertificates, JSON.stringify(own), create)] as const];
       }),
     );
     this.#publisher = new StatusPublisher(nb, () => host.wake(), onStatusError);
@@ -123,7 +124,7 @@ export class LivenessReporter {
 
   /** Starts the periodic checks, which normally send nothing. */
   start(): void {
-    for (const certificate of this.#certificateFiles.values()) certificate.reload();
+    for (const certificate of this.#distinctCertificates.values()) certificate.reload();
     this.#timer ??= setInterval(() => this.#check(), CHECK_INTERVAL_MS).unref();
     this.#updateSbResponders();
   }
@@ -205,7 +206,7 @@ export class LivenessReporter {
   }
 
   #check(): void {
-    for (const certificate of this.#certificateFiles.values()) certificate.reload();
+    for (const certificate of this.#distinctCertificates.values()) certificate.reload();
     for (const name of DATABASE_NAMES) this.#echoProbes[name].check();
     const problems = this.#host.locks.holdsZoneLock ? this.#findProblems() : [];
     this.#isLoadingSlowly = isOnlyLoading(problems);

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { createUnconfiguredZoneError, describeRelabeling, listRemoteHints } from "#core/connection/endpoints";
-import { requireValidCiphers, requireValidRemotes, shareRemote } from "#core/connection/remotes";
+import { requireValidAlgorithms, requireValidRemotes, shareRemote } from "#core/connection/remotes";
 import { requireMatchingLabel } from "#core/connection/zone-name";
 import { SOCKET_OWNER_HINT } from "#core/util/connection-failures";
 
@@ -64,7 +64,7 @@ test.each([
 });
 
 test("a list of unknown ciphers is invalid", () => {
-  expect(() => requireValidCiphers({ ciphers: "NO-SUCH-CIPHER" })).toThrow(
+  expect(() => requireValidAlgorithms({ ciphers: "NO-SUCH-CIPHER" })).toThrow(
     expect.objectContaining({ code: "invalid-config" }),
   );
 });

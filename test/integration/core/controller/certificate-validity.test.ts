@@ -1,18 +1,23 @@
 import { X509Certificate } from "node:crypto";
-import { readFileSync, writeFileSync } from "node:fs";
+import { copyFileSync, readFileSync, writeFileSync } from "node:fs";
 import { makeCertificates } from "ovsdb-client-ts/testing";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { CertificateFile } from "#core/sync/controller/certificate-file";
+import { CertificateValidity } from "#core/sync/controller/certificate-validity";
 import { createTempDirectory } from "#test/harness/programs/ic-daemon";
 
-test("a certificate is valid from its first to its last moment, even if its file is half written", async () => {
-  const { clientCert: path } = await makeCertificates(createTempDirectory());
+test("a certificate is valid from its first to its last moment, even during a renewal", async () => {
+  const pki = await makeCertificates(createTempDirectory());
+  const { client, clientCert: path } = pki;
   const { validFrom, validTo } = new X509Certificate(readFileSync(path));
   const [from, until] = [Date.parse(validFrom), Date.parse(validTo)];
-  const file = new CertificateFile(path);
+  const file = new CertificateValidity(client);
   expect([file.expiry, file.describeInvalidity()]).toEqual([undefined, null]);
   file.reload();
   writeFileSync(path, "-----BEGIN");
+  file.reload();
+  // This certificate has another date, and belongs to another key.
+  await pki.expire();
+  copyFileSync(pki.serverCert, path);
   file.reload();
   expect(file.expiry).toBe(new Date(until).toISOString());
   onTestFinished(() => void vi.useRealTimers());
