@@ -2,12 +2,14 @@
  * Checks with real packets which ports stay on a recreated transit switch. Each operation runs with each arrangement
  * of controllers. The tenant `a` is on ts1 at the start. The tenant `b` then reuses that name, or gets ts2.
  */
-import { beforeAll, expect, it } from "vitest";
+import { beforeAll, describe, expect, it } from "vitest";
 import { syncZone } from "#core/sync/pass/sync-zone";
+import { groupByKeys } from "#core/util/group-by";
 import { RUNS_ALL_COMBINATIONS } from "#test/harness/combinations";
 import { backUpDatabase, backUpRemote } from "#test/harness/databases/reset";
 import type { PacketHost } from "#test/harness/packets/packet-oracle";
 import { PacketOracle } from "#test/harness/packets/packet-oracle";
+import type { OvnRelease } from "#test/harness/programs/ovn-releases";
 import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
 
 const ZONES = ["az1", "az2"];
@@ -62,10 +64,6 @@ const detach = ({ name, zone }: Router) => [
 ];
 
 let oracle: PacketOracle;
-beforeAll(async () => {
-  oracle = await PacketOracle.start("23.03.1");
-  return () => oracle.stop();
-}, INSTALL_TIMEOUT_MS);
 
 /** Runs the controllers of one arrangement. */
 class Fleet {
@@ -258,7 +256,7 @@ async function arrives(from: Router, to: Router): Promise<boolean> {
   return request?.host === to.name;
 }
 
-it.each(RUNS_ALL_COMBINATIONS ? ALL_ROWS : SAMPLE_ROWS)("%s, with %s", async (name, arrangement) => {
+async function checkRow(name: Row[0], arrangement: Arrangement): Promise<void> {
   const { prepare, run, expected, except }: Operation = OPERATIONS[name];
   const fleet = new Fleet(arrangement);
   // A reset keeps the records of the previous row's controllers.
@@ -298,4 +296,19 @@ it.each(RUNS_ALL_COMBINATIONS ? ALL_ROWS : SAMPLE_ROWS)("%s, with %s", async (na
   };
   const observed = Object.entries(outcome).flatMap(([key, isTrue]) => (isTrue ? key : []));
   expect(observed).toEqual(except?.[arrangement] ?? expected);
+}
+
+/** The control needs a newer release, whose controller supports two routers of one zone on a switch. */
+const ROWS_BY_RELEASE = groupByKeys(
+  RUNS_ALL_COMBINATIONS ? ALL_ROWS : SAMPLE_ROWS,
+  ([, arrangement]): OvnRelease[] => [arrangement === "OVN's controllers" ? "sid" : "23.03.1"],
+);
+
+describe.each([...ROWS_BY_RELEASE])("on OVN %s", (release, rows) => {
+  beforeAll(async () => {
+    oracle = await PacketOracle.start(release);
+    return () => oracle.stop();
+  }, INSTALL_TIMEOUT_MS);
+
+  it.each(rows)("%s, with %s", checkRow);
 });
