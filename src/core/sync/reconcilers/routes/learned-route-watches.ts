@@ -7,6 +7,7 @@ import { setHas } from "ovsdb-client-ts/internal";
 import type { ChangeBatchContext, RowChange, ZoneView } from "#core/model/index";
 import {
   affectsRoutes,
+  defineIndexes,
   diffVips,
   findChangedLoadBalancers,
   findChangedRouterLoadBalancers,
@@ -35,6 +36,7 @@ import {
   symmetricDifference,
 } from "#core/model/index";
 import type { PortBinding, Route } from "#core/schema/ic-sb";
+import { ROUTE_ROUTER_KEY } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterStaticRoute, NBGlobal } from "#core/schema/nb";
 import type { ControllerView } from "#core/sync/plan/controller-view";
 import type { Reconciler, WorkKeys } from "#core/sync/plan/index";
@@ -59,7 +61,10 @@ export const LEARNED_ROUTE_GRACE_PERIOD: Reconciler["gracePeriod"] = createGatew
 export const LEARNED_ROUTE_WATCHES: Reconciler["watches"] = {
   nb: {
     NB_Global: keysForChangedZoneOptions,
-    Logical_Router: keysForChangedRouter,
+    Logical_Router: (change, view, batch) => [
+      ...keysForAdvertisingRouter(change, view),
+      ...keysForChangedRouter(change, view, batch),
+    ],
     Logical_Router_Port: (change, view, batch) =>
       oldAndNewRows(change).flatMap((port) => {
         const router = view.nbIndexes.routerByPort.get(port._uuid);
@@ -287,11 +292,26 @@ function keysForDetachedSwitch(view: ZoneView, uuid: Uuid, transitSwitch: string
   return isOn || !isLearningEnabled(view) ? [] : [keysForSwitch(view, uuid, transitSwitch)];
 }
 
+const getIndexes = defineIndexes(({ icSb }) => ({
+  routeByRouter: icSb.Route.indexBy("lr-id", (route) => ROUTE_ROUTER_KEY.get(route)),
+}));
+
+/**
+ * Returns the other routers' work keys for the routes that name a created or deleted router. If a route's router
+ * does not exist, the route counts as the own route of the router that has its next hop.
+ */
+function keysForAdvertisingRouter({ old, new: now }: RowChange<LogicalRouter>, view: ZoneView): string[] {
+  if ((old !== null && now !== null) || !isLearningEnabled(view)) return [];
+  return getIndexes(view)
+    .routeByRouter.find((old ?? now)?._uuid)
+    .flatMap((route) => keysForIcRoute(view, route));
+}
+
 function keysForChangedRouter(
   change: RowChange<LogicalRouter>,
   view: ZoneView,
   batch: ChangeBatchContext,
-): WorkKeys {
+): Exclude<WorkKeys, typeof ALL_KEYS> {
   const { old, new: now } = change;
   if (now === null) return [];
   if (old === null || isColumnChanged(change, "options") || isColumnChanged(change, "enabled"))

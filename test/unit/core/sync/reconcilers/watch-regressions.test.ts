@@ -611,3 +611,35 @@ describe("a denied route is enqueued", () => {
     },
   ]);
 });
+
+describe("a route of the same zone is enqueued for the other routers", () => {
+  /** A route names router lr2, which has no registered port. Its next hop is the address of lr1. */
+  const given = mergeRows(twoZones(LEARNING), attachedRouter, icRows, {
+    icSb: {
+      Route: [
+        {
+          transit_switch: "ts1",
+          availability_zone: "az1",
+          ip_prefix: "10.3.0.0/24",
+          nexthop: "169.254.1.1",
+          origin: "static",
+          external_ids: { "lr-id": fixtureUuid("nb", "Logical_Router", "lr2") },
+        },
+      ],
+    },
+  });
+  itEnqueues(learnedRouteReconciler, [
+    {
+      name: "when the router that it names is deleted",
+      given: mergeRows(given, { nb: { Logical_Router: [{ name: "lr2" }] } }),
+      change: (memoryZone) => memoryZone.change("nb", { delete: "Logical_Router", uuid: "lr2" }),
+      enqueues: ["10.3.0.0/24 of router lr1"],
+    },
+    {
+      name: "when the router that it names is restored",
+      given,
+      change: (memoryZone) => memoryZone.change("nb", { insert: "Logical_Router", row: { name: "lr2" } }),
+      enqueues: ["10.3.0.0/24 of router lr1"],
+    },
+  ]);
+});
