@@ -12,6 +12,7 @@ import {
   hasBehavior,
   versionHasBehavior,
 } from "#core/model/releases/releases";
+import { isPortInEveryZone } from "#core/model/transit/transit-ports";
 import type { Route } from "#core/schema/ic-sb";
 import { LEARN_LB_OPTION, VXLAN_MODE_KEY } from "#core/schema/keys/index";
 import {
@@ -138,6 +139,7 @@ const checkRemoteRouterPorts: CompatibilityRule = ({ name, row }, { version }, {
   const { portByName, gatewayByName } = ic.icSbIndexes;
   // An older ovn-ic does not register the port, so its chassis shows the zone.
   const ports = [...ic.icNb.Transit_Router_Port]
+    .filter(({ name }) => !isPortInEveryZone(ic, name))
     .filter(
       (port) =>
         (portByName.get(port.name) ?? gatewayByName.get(port.chassis))?.availability_zone === row._uuid,

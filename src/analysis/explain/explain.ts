@@ -68,6 +68,7 @@ import { evaluateLearning, prefersDynamicRoute } from "./rules/learn-results.ts"
 import type { StaticPath } from "./static-paths.ts";
 import { listStaticPaths } from "./static-paths.ts";
 import { groupTenantsByMatch } from "./tenant-matches.ts";
+import { isOnTransitRouter } from "./transit-router-networks.ts";
 import type { UnattachedLearner } from "./unattached-learner.ts";
 import { findUnattachedLearner } from "./unattached-learner.ts";
 
@@ -77,13 +78,15 @@ import { findUnattachedLearner } from "./unattached-learner.ts";
  * - `learned`: every eligible router in the available zones learned the route, or uses the aggregate that
  *   suppresses the route.
  * - `static`: the route is not exchanged, but every router that lacks it has a static route instead.
+ * - `connected`: the network is on a port of a transit router, so every zone has the route without an exchange.
  * - `advertised`: the route is advertised, but no other router is eligible to learn it.
  * - `not-found`: no zone has the route, or only the discard route of an aggregate matches.
  * - `unknown`: a required database is unavailable.
  *
  * A router that has the prefix from a routing protocol is not eligible.
  */
-export type RouteVerdict = "learned" | "static" | "advertised" | "rejected" | "not-found" | "unknown";
+export type RouteVerdict =
+  "learned" | "static" | "connected" | "advertised" | "rejected" | "not-found" | "unknown";
 
 /**
  * The prefix to explain. The query can also specify the advertising routers (`from`) and the learning routers
@@ -203,6 +206,7 @@ const VERDICT_ORDER: readonly RouteVerdict[] = [
   "unknown",
   "advertised",
   "static",
+  "connected",
   "learned",
 ];
 
@@ -315,6 +319,8 @@ function explainInDomains(
           state === "learned" ||
           [...owners, ...staticPaths].some((owner) => owner.zone === zone && owner.router === router),
       );
+    const isConnected =
+      verdict === "rejected" && network !== null && isOnTransitRouter(deployment, network, paths, query.to);
     const nearby = paths.length > 0 || network === null ? [] : findNearbyPrefixes(networks, network);
     const hasSubnets = nearby.some(({ relation }) => relation === "more-specific");
     // If `from` excludes every zone that has the network, no aggregate is relevant.
@@ -323,10 +329,12 @@ function explainInDomains(
       ? null
       : findRelatedAggregate(deployment, domain, text, ownPaths, hasSubnets);
     const isDiscarded = aggregate?.relation === "unused" && verdict !== "unknown";
-    const isMissing = verdict !== "learned" && verdict !== "unknown" && !isStatic && !isDiscarded;
+    const isMissing =
+      verdict !== "learned" && verdict !== "unknown" && !isStatic && !isConnected && !isDiscarded;
     const unattached = isMissing && query.to ? findUnattachedLearner(deployment, query.to, paths) : null;
     let finalVerdict: RouteVerdict = verdict;
     if (isDiscarded) finalVerdict = "not-found";
+    else if (isConnected) finalVerdict = "connected";
     else if (isStatic) finalVerdict = "static";
     else if (unattached !== null) finalVerdict = "rejected";
     const involved = new Set([...paths, ...routers, ...staticPaths].map(({ zone }) => zone));

@@ -26,6 +26,7 @@ import {
 import { declareChassisFix } from "../fixes/gateway-fixes.ts";
 import { nbCommand } from "../fixes/nb-writes.ts";
 import {
+  addRemotePortFixes,
   assignGatewayFixes,
   claimPortFixes,
   enableRowFixes,
@@ -181,6 +182,13 @@ export const FAULT_CATALOG: Readonly<Record<FaultKind, CatalogEntry>> = {
     code: "IC0650",
     text: "A port is pinned to a chassis that has no VM or gateway port on a connected switch or router.",
     fix: null,
+  },
+  "neighbor-reply-lost": {
+    verdict: "broken",
+    subject: "interconnection",
+    code: "IC0650",
+    text: "Only one zone has ports with a chassis on a transit router, so other zones cannot resolve the hosts behind them.",
+    fix: addRemotePortFixes,
   },
   "no-localnet-port": {
     verdict: "broken",

@@ -13,6 +13,7 @@ import { parseAddress, parsePrefix, prefixContains } from "#core/net/prefix";
 import {
   FORCED_SNAT_OPTION,
   ROUTER_PORT_OPTION,
+  TRANSIT_ROUTER_OPTION,
   TRANSIT_SWITCH_KEY,
   WITHDRAWN_KEY,
 } from "#core/schema/keys/index";
@@ -238,4 +239,17 @@ export function removeForcedSnatFixes(zone: LoadedZone, { uuid }: RowRef): Fix[]
     .filter(skipsLoadBalancerReplies)
     .filter((router) => listLoadBalancers(zone.view, router).some(({ _uuid }) => _uuid === uuid))
     .map((router) => removeOptionFix(zone, routerRef(router), FORCED_SNAT_OPTION.name));
+}
+
+/** Suggests a further port on a transit router, which makes the zone of a pinned port forward its ARP replies. */
+export function addRemotePortFixes({ name: zone, view }: LoadedZone, { uuid }: RowRef): Fix[] {
+  const transit = TRANSIT_ROUTER_OPTION.get(view.nbIndexes.routerByPort.get(uuid));
+  if (transit === undefined) return [];
+  return [
+    {
+      ...icNbctlFix("trp-add", transit, "PORT", "MAC", "NETWORK", "chassis=CHASSIS"),
+      placeholders: ["PORT", "MAC", "NETWORK", "CHASSIS"],
+      condition: `the network is unused, and the chassis is a gateway outside zone ${zone}`,
+    },
+  ];
 }

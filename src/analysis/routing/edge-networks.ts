@@ -16,7 +16,7 @@ import {
   isOnRouterLink,
   selectOutputPort,
 } from "#core/model/routing/next-hops";
-import { isOnTransitSwitch } from "#core/model/transit/transit-ports";
+import { findOwnedBinding, isOnTransitSwitch } from "#core/model/transit/transit-ports";
 import type { Address, Prefix } from "#core/net/prefix";
 import {
   clearHostBits,
@@ -117,7 +117,7 @@ export function isEdge(view: ZoneView, port: LogicalRouterPort, nexthop: Address
 
 /** Checks whether the zone owns a port of a transit router, and none of its routers names that port as its peer. */
 function isUnlinkedOwnPort(view: ZoneView, { name }: LogicalRouterPort): boolean {
-  const binding = view.icSbIndexes.portByName.get(name);
+  const binding = findOwnedBinding(view, name);
   return (
     binding !== undefined && view.isOwnRow(binding) && !view.nb.Logical_Router_Port.index("peer").has(name)
   );

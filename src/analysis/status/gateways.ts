@@ -18,6 +18,7 @@ import {
 } from "#core/model/gateways/gateways";
 import { hasGatewayChassis } from "#core/model/index";
 import type { FaultZone } from "#core/model/routing/router-link-faults";
+import { isPortInEveryZone } from "#core/model/transit/transit-ports";
 import type { PortBinding } from "#core/schema/ic-sb";
 import type { LogicalRouterPort, LogicalSwitchPort } from "#core/schema/nb";
 import { requireArguments } from "#core/util/arguments";
@@ -365,9 +366,9 @@ function describeRouterPort(
   if (!isLoaded(state) || routerPort === undefined) return null;
   const { name: zone, view } = state;
   const gateways = resolvePortGateways(view, routerPort);
-  // The peer of a transit router port does not need a gateway of its own.
-  if (kind === "Transit_Router_Port" && gateways.pinnedTo === null && !hasGatewayChassis(routerPort))
-    return null;
+  // Other zones never send to the peer of a transit router port, or to this zone's copy of a port without a chassis.
+  const isLocal = kind === "Transit_Router_Port" || isPortInEveryZone(view, port.name);
+  if (isLocal && gateways.pinnedTo === null && !hasGatewayChassis(routerPort)) return null;
   const { active } = kind === "router" ? port : gateways;
   const outage = describeOutage(deployment, state, routerPort, switchPort, active);
   const [pin] = listPortPins(deployment, port);
@@ -422,7 +423,7 @@ function judgeFailover(deployment: DeploymentState, zone: ZoneState, gateways: P
 
 /**
  * Describes a port in IC-SB that `describeRouterPort` does not cover: a transit router port, a switch port
- * without a router, or any port of a zone whose databases were not read.
+ * without a router, or any port of a zone whose databases were not read. A port that every zone has needs no gateway.
  */
 function describeRegisteredPort(
   deployment: DeploymentState,
@@ -431,7 +432,7 @@ function describeRegisteredPort(
 ): ListedTransitPort | null {
   const { name, kind, transit, binding, active } = port;
   const isOnSwitch = kind !== "Transit_Router_Port";
-  if (binding === undefined) return null;
+  if (binding === undefined || isPortInEveryZone(findView(state) ?? deployment.ic, name)) return null;
   // Skip a switch port that NB lacks, or that has the type `router`. Any other type is listed, even a
   // `remote` port whose name the zone has registered in IC-SB.
   const type = findView(state)?.nbIndexes.switchPortByName.get(name)?.type;

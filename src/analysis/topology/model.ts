@@ -86,6 +86,8 @@ export interface TopologyPort extends TopologyElement, RouterIdentity {
   /** @example ["169.254.100.1/24"] */
   readonly addresses: readonly string[];
   readonly key: number;
+  /** Set if every zone has its own copy of the port, which needs no gateway. `zone` has only registered it. */
+  readonly inEveryZone?: true;
   /** The chassis to which other zones send the port's traffic; null if there is none. */
   readonly gateway: string | null;
   /**

@@ -6,10 +6,10 @@ export const NO_ACTIVE_GATEWAY = "no active gateway";
 
 /**
  * Checks whether a port is bound to a gateway, and whether the other zones have a gateway to which they can
- * send traffic for the port.
+ * send traffic for the port. A port that every zone has needs neither.
  */
-export function isPortBound({ gateway, active }: TopologyPort): boolean {
-  return gateway !== null && active !== null;
+export function isPortBound({ gateway, active, inEveryZone }: TopologyPort): boolean {
+  return inEveryZone ?? (gateway !== null && active !== null);
 }
 
 /** Formats a gateway's name with its remarks, such as `gw1 (drained)`. */
@@ -23,12 +23,14 @@ export function formatPortGateway({ name, drained, published, failed }: PortGate
 }
 
 /** Returns a label such as `active gw1`. */
-export function describeActiveGateway({ active }: TopologyPort): string {
+export function describeActiveGateway({ active, inEveryZone }: TopologyPort): string {
+  if (inEveryZone) return "in every zone";
   return active === null ? NO_ACTIVE_GATEWAY : `active ${formatPortGateway(active)}`;
 }
 
 /** Returns a label such as `standby gw2, gw3`, or `no standby; gw2 (not working)`. */
-export function describeStandbyGateways({ standby }: TopologyPort): string {
+export function describeStandbyGateways({ standby, inEveryZone }: TopologyPort): string {
+  if (inEveryZone) return "needs no gateway";
   if (standby === null) return "standby unknown";
   const usable = standby.filter(({ failed }) => !failed).map(formatPortGateway);
   const others = standby.filter(({ failed }) => failed).map(formatPortGateway);

@@ -1,6 +1,7 @@
 import { listOtherGateways, resolvePortGateways } from "#core/model/gateways/gateways";
 import type { ZoneView } from "#core/model/index";
 import { getNeutronRouterName, hasGatewayDrainRecord } from "#core/model/index";
+import { isPortInEveryZone } from "#core/model/transit/transit-ports";
 import type { PortBinding } from "#core/schema/ic-sb";
 import { getOrCreate } from "#core/util/maps";
 import { listDownGateways } from "#deployment/gateways/bypassed-gateways";
@@ -104,6 +105,7 @@ function buildPort(
     mac,
     addresses,
     key: Number(binding.tunnel_key),
+    ...(isPortInEveryZone(view ?? deployment.ic, name) && { inEveryZone: true }),
     gateway: published,
     active: active === null ? null : describe(active, active === published),
     standby:

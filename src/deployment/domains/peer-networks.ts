@@ -11,6 +11,7 @@ import {
   networkKey,
 } from "#core/model/index";
 import { listPolicyHops, resolveRouteNexthop, selectOutputPort } from "#core/model/routing/next-hops";
+import { findOwnedBinding } from "#core/model/transit/transit-ports";
 import { hostKey, hostKeys } from "#core/net/port-addresses";
 import type { PortBinding, Route } from "#core/schema/ic-sb";
 import { PORT_ROUTER_KEY, TRANSIT_ROUTER_OPTION } from "#core/schema/keys/index";
@@ -38,7 +39,6 @@ export interface PeerNetwork {
 /** Lists the networks that peers advertise in a routing domain, and those to which a readable zone routes through them. */
 export function listPeerNetworks(deployment: DeploymentState, domain: RoutingDomain): PeerNetwork[] {
   if (domain.unreadZones.length === 0) return [];
-  const { portByName } = deployment.ic.icSbIndexes;
   const found = new Map<string, PeerNetwork>();
   const add = (prefix: string, port: PortBinding | undefined, route?: Route) => {
     const owner = (route ?? port)?.availability_zone;
@@ -63,7 +63,7 @@ export function listPeerNetworks(deployment: DeploymentState, domain: RoutingDom
     for (const [prefix, port] of listStaticTransitRoutes(view, router)) add(prefix, port);
     for (const port of listRouterPorts(view, router))
       if (TRANSIT_ROUTER_OPTION.has(port))
-        for (const network of port.networks) add(network, portByName.get(port.name));
+        for (const network of port.networks) add(network, findOwnedBinding(view, port.name));
   }
   return [...found.values()];
 }
@@ -80,8 +80,7 @@ export const listStaticTransitRoutes = memoizePerPass((view: ZoneView, router: L
       const port = TRANSIT_ROUTER_OPTION.has(router)
         ? selectOutputPort(listRouterPorts(view, router), route)
         : undefined;
-      const binding =
-        hop.kind === "transit-switch" ? hop.binding : view.icSbIndexes.portByName.get(port?.name);
+      const binding = hop.kind === "transit-switch" ? hop.binding : findOwnedBinding(view, port?.name);
       return binding === undefined || route.policy === "src-ip" ? [] : [[route.ip_prefix, binding]];
     },
   ),

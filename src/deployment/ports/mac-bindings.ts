@@ -24,9 +24,9 @@ const PHYSICAL_PORT_TYPES = ["localnet", "l2gateway", "vtep"];
 export const ADJACENCY_BINDING_TYPES = ["remote", "patch", "l3gateway", ...PHYSICAL_PORT_TYPES];
 
 /**
- * Lists the sorted names of the router ports whose MAC bindings are read. Their switch leads to another zone, or
- * connects several routers. A switch that may lead to a provider network does not count as a link between routers,
- * because a router can have thousands of bindings there.
+ * Lists the sorted names of the router ports whose MAC bindings are read. They are in another zone, or their switch
+ * leads to another zone or connects several routers. A switch that may lead to a provider network does not count as a
+ * link between routers, because a router can have thousands of bindings there.
  */
 export function listMacBindingPorts(sb: Pick<RowSource<Schemas["sb"]>, "table">): string[] {
   const index = sb.table("Port_Binding").indexBy("datapath of a non-VM port", getNonVmDatapath);
@@ -37,7 +37,9 @@ export function listMacBindingPorts(sb: Pick<RowSource<Schemas["sb"]>, "table">)
   return groups
     .flatMap((ports) => {
       const peers = ports.flatMap((port) => PEER_OPTION.get(port) ?? []);
-      if (ports.some(({ type }) => type === "remote")) return peers;
+      const remote = ports.filter(({ type }) => type === "remote");
+      if (remote.some(({ datapath }) => isRouter(datapath))) return remote.map((port) => port.logical_port);
+      if (remote.length > 0) return peers;
       if (ports.some(({ type }) => PHYSICAL_PORT_TYPES.includes(type))) return [];
       const neighbors = new Set(peers.flatMap((name) => datapathByPort.get(name) ?? []));
       return neighbors.size > 1 && [...neighbors].every(isRouter) ? peers : [];

@@ -9,6 +9,7 @@ import {
   findGatewayFault,
   findRouterLinkFault,
 } from "#core/model/routing/router-link-faults";
+import { isPortInEveryZone } from "#core/model/transit/transit-ports";
 import { findPeerRouterPort, findPeerSwitchPort, findPortSwitch } from "#core/model/workloads/switch-ports";
 import { WITHDRAWN_KEY } from "#core/schema/keys/index";
 import type { LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
@@ -37,7 +38,8 @@ export function listPortFaults(
     .filter((fault) => fault !== null)
     .filter(
       ({ cause }) =>
-        !WITHOUT_GATEWAY_CHASSIS.includes(cause) || !isReachedDirectly(deployment, view, port.name),
+        !WITHOUT_GATEWAY_CHASSIS.includes(cause) ||
+        !(isPortInEveryZone(view, port.name) || isReachedDirectly(deployment, view, port.name)),
     );
 }
 

@@ -617,9 +617,9 @@ export class RowCollector {
         network?.listPortBindings(zone) ??
         datapaths.flatMap(({ _uuid }) => sb.list("Port_Binding", "datapath", _uuid));
       for (const row of ports) sb.select("Port_Binding", row);
-      if ("acls" in owner)
-        for (const { table, row } of network?.macBindings ?? listMacBindings(zone, ports))
-          sb.select(table, row);
+      const adjacent = "acls" in owner ? ports : ports.filter(({ type }) => type === "remote");
+      for (const { table, row } of network?.macBindings ?? listMacBindings(zone, adjacent))
+        sb.select(table, row);
     });
   }
 

@@ -88,9 +88,14 @@ export function listDatapaths(
   ]);
 }
 
-/** Lists the MAC bindings of the router ports behind a switch's ports. Only those of links between routers are read. */
-export function listMacBindings({ sb }: ScopedZone, switchPorts: readonly PortBinding[]) {
-  const names = switchPorts.flatMap((row) => PEER_OPTION.get(row) ?? []);
+/**
+ * Lists the MAC bindings of the router ports behind a switch's ports, or of a router's remote ports. Only those that
+ * `listMacBindingPorts` selects are read.
+ */
+export function listMacBindings({ sb }: ScopedZone, ports: readonly PortBinding[]) {
+  const names = ports.flatMap((row) =>
+    row.type === "remote" ? row.logical_port : (PEER_OPTION.get(row) ?? []),
+  );
   return MAC_BINDING_TABLES.flatMap((table) =>
     names.flatMap((name) => sb.list(table, "logical_port", name)).map((row) => ({ table, row })),
   );

@@ -1,4 +1,8 @@
-import { describeStandbyGateways, formatPortGateway } from "#analysis/topology/port-gateways";
+import {
+  describeActiveGateway,
+  describeStandbyGateways,
+  formatPortGateway,
+} from "#analysis/topology/port-gateways";
 import type { AttachedPort, TopologyIndex } from "../model/topology-index.ts";
 import { formatRouterName, getPortLocation, getTransitLocation } from "../model/topology-index.ts";
 import { h } from "../util/dom.ts";
@@ -36,8 +40,12 @@ export function renderPortTable(
     { title: "Addresses", cell: ({ port }) => port.addresses.join(", ") },
     {
       title: "Active gateway",
-      cell: ({ port: { active } }) =>
-        active === null ? h("span", { class: "none" }, "not bound") : formatPortGateway(active),
+      cell: ({ port }) => {
+        if (port.inEveryZone) return describeActiveGateway(port);
+        return port.active === null
+          ? h("span", { class: "none" }, "not bound")
+          : formatPortGateway(port.active);
+      },
     },
     {
       title: "Other gateways",

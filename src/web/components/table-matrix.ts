@@ -107,7 +107,9 @@ function renderCell(index: TopologyIndex, matrixCell: MatrixCell, palette: Palet
   const renderLines = (labels: readonly DrawingLabel[], className?: string) =>
     selectDistinct(labels, (label) => label(Infinity)).map((label) => renderFittedLabel(label, className));
   const labelActive = (isBound: boolean) =>
-    ports.filter(({ active }) => (active !== null) === isBound).map((own) => labelGateways(own).active);
+    ports
+      .filter((own) => (own.inEveryZone ?? own.active !== null) === isBound)
+      .map((own) => labelGateways(own).active);
   const gateways = [
     ...renderLines(labelActive(false), "none"),
     ...renderLines(labelActive(true), "active"),

@@ -288,7 +288,7 @@ function listPortLabels({ port }: AttachedPort): Record<"addresses" | "gateways"
   return {
     addresses: lines.map((line) => ({ kind: "address", label: labelName(line) })),
     gateways: [
-      { kind: port.active === null ? "no-gateway" : "active", label: active },
+      { kind: port.active === null && !port.inEveryZone ? "no-gateway" : "active", label: active },
       { kind: "standby", label: standby },
     ],
   };

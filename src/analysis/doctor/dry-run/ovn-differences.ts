@@ -231,9 +231,7 @@ function isOwnPortOfMissingChassis({ table, action, name }: Change, { view }: Lo
   if (action !== "insert" || (table !== "Logical_Router_Port" && table !== "Logical_Switch_Port"))
     return false;
   const { transitRouterPortByName, transitSwitchPortByName } = view.icNbIndexes;
-  // Only a transit switch port is valid without a chassis.
-  const chassis =
-    transitRouterPortByName.get(name)?.chassis ?? (transitSwitchPortByName.get(name)?.chassis || null);
+  const chassis = (transitRouterPortByName.get(name) ?? transitSwitchPortByName.get(name))?.chassis || null;
   const isOwn = view.icSbIndexes.portByName.get(name)?.availability_zone === view.zone;
   return isOwn && chassis !== null && !view.sbIndexes.chassisByName.has(chassis);
 }

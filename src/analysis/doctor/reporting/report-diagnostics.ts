@@ -14,6 +14,8 @@ import type { ZoneCheck } from "../model/check.ts";
 interface DiagnosticReportSpec {
   /** The diagnostic reasons that are reported by this check. */
   readonly reasons: readonly ReasonCode[];
+  /** Selects the diagnostics that do not apply to the zone's own controller. */
+  readonly isIgnored?: (diagnostic: Diagnostic, zone: LoadedZone) => boolean;
   readonly fix: (diagnostic: Diagnostic, zone: LoadedZone, deployment: DeploymentState) => readonly Fix[];
   /**
    * Rewrites the diagnostic's message for the doctor report. The original message is worded from the point of
@@ -39,6 +41,7 @@ interface DiagnosticReportSpec {
 /** Builds the `findIn` of a check that reports the diagnostics of a dry run. */
 export function reportDiagnostics({
   reasons,
+  isIgnored,
   fix,
   formatMessage,
   getSeverity,
@@ -49,7 +52,7 @@ export function reportDiagnostics({
 }: DiagnosticReportSpec): ZoneCheck["findIn"] {
   return function* (observer, { diagnostics }, deployment) {
     for (const observed of diagnostics) {
-      if (!reasons.includes(observed.reason)) continue;
+      if (!reasons.includes(observed.reason) || isIgnored?.(observed, observer)) continue;
       const [diagnostic, zone] = reassign?.(observed, observer, deployment) ?? [observed, observer];
       const { subject, decidedBy, text, summary: fact = text } = diagnostic;
       const faults = listFaults(observer.name, observed);

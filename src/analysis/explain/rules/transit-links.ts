@@ -2,6 +2,7 @@
  * Checks that a router has a transit switch port that is registered in IC-SB. This is a precondition of all
  * route rules.
  */
+
 import type { ZoneView } from "#core/model/index";
 import {
   icPortRef,
@@ -11,6 +12,7 @@ import {
   switchPortRef,
   switchRef,
 } from "#core/model/index";
+import { isPortInEveryZone } from "#core/model/transit/transit-ports";
 import { TRANSIT_SWITCH_KEY, WITHDRAWN_KEY } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import type { RouteRejection } from "#core/sync/reconcilers/index";
@@ -27,6 +29,8 @@ export function listTransitLinks(view: ZoneView, router: LogicalRouter): Transit
   const found = new Map<string, RouteRejection | null>();
   for (const { name } of view.nb.Logical_Router_Port.follow(router.ports)) {
     for (const port of view.nbIndexes.switchPortByRouterPort.find(name)) {
+      // No routes are exchanged through a port that every zone has.
+      if (isPortInEveryZone(view, port.name)) continue;
       const ls = view.nbIndexes.switchByPort.get(port._uuid);
       const transitSwitch = TRANSIT_SWITCH_KEY.get(ls);
       if (ls === undefined || transitSwitch === undefined || found.get(transitSwitch) === null) continue;

@@ -88,34 +88,40 @@ function listVmAddresses({ zone, view, ls }: ZoneSwitch) {
  */
 function createLinkLookup(
   switches: readonly ZoneSwitch[],
-): (address: Address) => Pick<Host, "link" | "gateway"> {
+): (address: Address) => Pick<Host, "link" | "gateway" | "isRoutedInEveryZone"> {
   const subnets = switches
     .flatMap(({ view, ls }) =>
-      listSwitchPorts(view, ls).flatMap((port) => findPeerRouterPort(view, port) ?? []),
+      listSwitchPorts(view, ls)
+        .flatMap((port) => findPeerRouterPort(view, port) ?? [])
+        .map((port) => ({ port, isCopy: isPortInEveryZone(view, port.name) })),
     )
-    .flatMap((port) =>
-      port.networks.flatMap((text) => parseNetwork(text) ?? []).map((prefix) => ({ prefix, port })),
+    .flatMap((gateway) =>
+      gateway.port.networks
+        .flatMap((text) => parseNetwork(text) ?? [])
+        .map((prefix) => ({ prefix, ...gateway })),
     );
   return (address) => {
     const [subnet, ...others] = subnets.filter(({ prefix }) => prefixContains(prefix, address));
+    const isOnly = others.every(({ port, isCopy }) => isCopy && port.name === subnet?.port.name);
     return {
       link: joinKey(
         switches[0]?.ls._uuid ?? "",
         subnet ? formatPrefix(subnet.prefix) : `IPv${address.family}`,
       ),
-      gateway: others.length === 0 ? subnet?.port : undefined,
+      gateway: isOnly ? subnet?.port : undefined,
+      isRoutedInEveryZone: isOnly && subnet?.isCopy === true,
     };
   };
 }
 
 /**
  * Checks whether `network` is a network of VMs on the router that is a VM's gateway. The VM's own subnet does
- * not count.
+ * not count. If every zone has the gateway port, the transit router is the VM's only link to other zones, so
+ * the networks of all routers count, and so do the other VMs with such a gateway.
  */
 export function isBehindGateway({ host, prefix }: LocatedNetwork, network: LocatedNetwork): boolean {
-  if (host?.gateway === undefined || network.kind !== "connected") return false;
-  return (
-    network.owner?.router.ports.includes(host.gateway._uuid) === true &&
-    !prefixContains(network.prefix, prefix)
-  );
+  if (host?.gateway === undefined || prefixContains(network.prefix, prefix)) return false;
+  if (network.host !== undefined) return host.isRoutedInEveryZone && network.host.isRoutedInEveryZone;
+  if (network.kind !== "connected" || network.owner === null) return false;
+  return host.isRoutedInEveryZone || network.owner.router.ports.includes(host.gateway._uuid);
 }

@@ -7,6 +7,7 @@ import { findFormerSwitch, listDisconnectedGatewayPorts } from "#analysis/fixes/
 import type { Fault } from "#core/model/diagnostics/faults";
 import { describeUnusableChassis } from "#core/model/gateways/chassis";
 import { isLocalChassis, memoizeByIdentity, routerPortRef } from "#core/model/index";
+import { isPortInEveryZone } from "#core/model/transit/transit-ports";
 import { groupByKeys } from "#core/util/group-by";
 import type { ZoneRouter } from "#deployment/domains/domain-rows";
 import { getDomainRows, hasTransit } from "#deployment/domains/domain-rows";
@@ -36,7 +37,7 @@ export function listLostAttachments(deployment: DeploymentState, domain: Routing
   ];
 }
 
-/** Returns a fault unless the chassis of a declared port is one gateway, whether or not the port is bound. */
+/** Returns a fault if a declared port has a chassis that is not one gateway, whether or not the port is bound. */
 export function findDeclaredChassisFault(
   deployment: DeploymentState,
   { name, kind, transit, zone, declaration }: ResolvedTransitPort,
@@ -44,9 +45,7 @@ export function findDeclaredChassisFault(
   const { ic, loadedZones } = deployment;
   if (declaration === undefined) return null;
   const { chassis, _uuid: uuid } = declaration;
-  // Every zone has its own copy of a transit switch port without a chassis.
-  if (chassis === "" && kind === "Transit_Switch_Port") return null;
-  if (ic.icSbIndexes.gatewayByName.has(chassis)) return null;
+  if (isPortInEveryZone(ic, name) || ic.icSbIndexes.gatewayByName.has(chassis)) return null;
   const home = [...loadedZones.values()].find(({ view }) => isLocalChassis(view, chassis));
   // Other checks report a gateway that its zone has yet to register.
   if (home !== undefined && describeUnusableChassis(home.view, chassis) === null) return null;
@@ -55,7 +54,7 @@ export function findDeclaredChassisFault(
     cause: "port-not-bound",
     zone: (home ?? zone)?.name ?? null,
     row: { database: "icNb", table: kind, uuid, name },
-    text: `port ${name} on ${transit} has no gateway: ${chassis === "" ? "no chassis is set" : why}`,
+    text: `port ${name} on ${transit} has no gateway: ${why}`,
   };
 }
 

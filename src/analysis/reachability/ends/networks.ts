@@ -94,6 +94,8 @@ export interface Host {
   readonly link: string;
   /** The port of the only router on the VM's subnet, which can be in another zone. */
   readonly gateway: LogicalRouterPort | undefined;
+  /** Whether `gateway` is a transit router port of which every zone has its own copy. */
+  readonly isRoutedInEveryZone: boolean;
 }
 
 /** A network with the zones that use the same prefix locally, so that they cannot route to this network. */

@@ -329,7 +329,7 @@ function leaveRouterPort(
     const ls = switchPort.type === "router" ? findPortSwitch(view, switchPort) : undefined;
     if (ls !== undefined) return [{ to: "switch", trace, ls, port: switchPort, nexthop }];
   }
-  const crossed = crossTransitRouter(deployment, trace, router, port);
+  const crossed = crossTransitRouter(deployment, trace, router, port, nexthop);
   if (crossed?.port !== undefined)
     return leaveRouterPort(deployment, crossed.trace, router, crossed.port, nexthop);
   if (crossed !== null) return endTrace(crossed.trace);

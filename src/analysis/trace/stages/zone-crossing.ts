@@ -15,7 +15,9 @@ import {
 } from "#core/model/index";
 import type { PortFault } from "#core/model/routing/router-link-faults";
 import { findGatewayFault } from "#core/model/routing/router-link-faults";
+import { isPortInEveryZone } from "#core/model/transit/transit-ports";
 import { findPeerRouterPort, findPortSwitch } from "#core/model/workloads/switch-ports";
+import type { Address } from "#core/net/prefix";
 import { TRANSIT_ROUTER_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import type { Chassis } from "#core/schema/sb";
@@ -38,6 +40,7 @@ import {
   updateTrace,
 } from "../state/trace-state.ts";
 import { getPortMac } from "../state/zone-segments.ts";
+import { checkRemoteNeighbor } from "./remote-neighbors.ts";
 
 /**
  * The trace state after the packet is sent to another zone, and the ingress port in that zone. The port is
@@ -90,6 +93,7 @@ export function crossTransitSwitch(
   const fault = routerPort === undefined ? null : findGatewayFault(trace.zone, routerPort);
   const canLeave =
     fault === null ||
+    (fault.cause === "no-gateway-chassis" && isPortInEveryZone(view, from.name)) ||
     (trace.chassis === null ? isReachedDirectly(deployment, view, from.name) : isIcGateway(trace.chassis));
   const ready = canLeave ? entered : addFaults(entered, fault);
   const binding = view.sbIndexes.portByName.get(name);
@@ -159,7 +163,7 @@ function endInUnreadZone(deployment: DeploymentState, trace: TraceState, port: s
 
 /**
  * Moves the packet to the zone that owns a transit router port. `port` is undefined if the trace ends there.
- * @returns null if the port belongs to the current zone, or if the port cannot be found in another zone's
+ * @returns null if the port belongs to the current zone or to every zone, or if the port cannot be found in another zone's
  * databases.
  */
 export function crossTransitRouter(
@@ -167,9 +171,11 @@ export function crossTransitRouter(
   trace: TraceState,
   router: LogicalRouter,
   own: LogicalRouterPort,
+  nexthop: Address,
 ): { readonly trace: TraceState; readonly port?: LogicalRouterPort } | null {
   const { name: zone, view } = trace.zone;
   const { name } = own;
+  if (isPortInEveryZone(view, name)) return null;
   const owner = TRANSIT_ROUTER_OPTION.has(own) ? findPortOwner(deployment, name) : undefined;
   if (owner === undefined && TRANSIT_ROUTER_OPTION.has(own) && !deployment.isAvailable("icSb"))
     return { trace: reportUnavailableOwner(trace, routerPortRef(own)) };
@@ -190,7 +196,7 @@ export function crossTransitRouter(
   const entered = addSteps(trace, { kind: "transit", zone, row, from: name, port: name, to: owner.name });
   const binding = view.sbIndexes.portByName.get(name);
   const text = `zone ${zone} has no chassis for port ${name} of zone ${owner.name}`;
-  const sent =
+  const tunneled =
     gateway === undefined
       ? addObstacle(entered, { cause: "port-not-bound", text, row, certain: false })
       : checkTunnelKeys(
@@ -198,6 +204,11 @@ export function crossTransitRouter(
           isLoaded(owner) ? owner : null,
           name,
         );
+  // The ARP request takes the same tunnel, so a fault of the tunnel comes first.
+  const sent =
+    tunneled.obstacles === entered.obstacles
+      ? checkRemoteNeighbor(deployment, tunneled, own, owner, nexthop)
+      : tunneled;
   if (port === undefined || !isLoaded(owner))
     return { trace: endInUnreadZone(deployment, updateTrace(sent, { openSegment: null }), name) };
   const chassis = gateway && owner.view.sbIndexes.chassisByName.get(gateway.name);

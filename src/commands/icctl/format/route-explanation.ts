@@ -101,6 +101,8 @@ function describeOutcome(what: string, found: RouteExplanation): string {
       const isDiverted = found.staticPaths.some(({ overrides }) => overrides.length > 0);
       return `${what} has a static route on ${formatTruncatedNames(names)}${isDiverted ? ", but some traffic does not follow it" : ""}.${some}`;
     }
+    case "connected":
+      return `${what} is connected to transit router ${toPrintable(found.paths[0]?.router ?? "")} in every zone, so it is not advertised.`;
     case "advertised": {
       const advertisers = formatTruncatedNames([...new Set(found.paths.map(formatRouterName))]);
       const backups = describeBackups(found);

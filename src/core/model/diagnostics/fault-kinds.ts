@@ -42,6 +42,7 @@ export const FAULT_KINDS = {
   "discard-route": { category: "missing-route", isolates: true, affectsSegment: true },
   "no-neighbor": { category: "dead-end", isolates: true, affectsSegment: true },
   "neighbor-unknown": { category: "exit", isolates: false, affectsSegment: true },
+  "neighbor-reply-lost": { category: null, isolates: false, affectsSegment: false },
   "wrong-mac-binding": { category: "misdirection", isolates: false, affectsSegment: true },
   "no-switch-port": { category: "dead-end", isolates: true, affectsSegment: true },
   "no-localnet-port": { category: null, isolates: false, affectsSegment: true },

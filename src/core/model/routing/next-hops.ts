@@ -25,7 +25,12 @@ import { listRouterPorts } from "../gateways/gateway-ports.ts";
 import { detectNorthdRelease, hasBehavior } from "../releases/releases.ts";
 import { joinKey, normalizeRouteName } from "../tables/keys.ts";
 import { memoizeByIdentity, memoizePerPass } from "../tables/memoize.ts";
-import { findTransitSwitchOfRouterPort } from "../transit/transit-ports.ts";
+import {
+  findOwnedBinding,
+  findTransitSwitchOfRouterPort,
+  isOnTransitSwitch,
+  isPortInEveryZone,
+} from "../transit/transit-ports.ts";
 import {
   findPeerRouterPort,
   findPortSwitch,
@@ -50,7 +55,7 @@ export type Nexthop =
     }
   /**
    * The transit router port through which the packet enters or leaves a transit router. `zone` is null if no
-   * zone has registered the port, or if IC-SB was not read.
+   * zone has registered the port, if every zone has its own copy, or if IC-SB was not read.
    */
   | {
       readonly kind: "transit-router";
@@ -229,7 +234,7 @@ export function resolveNexthop(view: ZoneView, port: LogicalRouterPort, address:
     view.icSb.Availability_Zone.follow(row.availability_zone)?.name ?? "";
   const end = findTransitRouterEnd(view, port);
   if (end !== undefined) {
-    const binding = view.icSbIndexes.portByName.get(end.port);
+    const binding = findOwnedBinding(view, end.port);
     return { kind: "transit-router", ...end, zone: binding === undefined ? null : getZoneName(binding) };
   }
   const transit = findTransitSwitchOfRouterPort(view, port);
@@ -318,10 +323,14 @@ const isJoinSwitch = memoizePerPass((view: ZoneView, ls: LogicalSwitch) => {
   return routers.size > 1;
 });
 
-function findTransitRouterEnd({ nbIndexes }: ZoneView, port: LogicalRouterPort) {
+function findTransitRouterEnd(view: ZoneView, port: LogicalRouterPort) {
+  const { nbIndexes } = view;
   for (const end of [port, nbIndexes.routerPortByName.get(port.peer)]) {
     const transit = end && TRANSIT_ROUTER_OPTION.get(nbIndexes.routerByPort.get(end._uuid));
-    if (end !== undefined && transit !== undefined) return { transit, port: end.name };
+    if (end === undefined || transit === undefined) continue;
+    // A port that every zone has sends to other zones over its transit switch.
+    if (isPortInEveryZone(view, end.name) && isOnTransitSwitch(view, end)) continue;
+    return { transit, port: end.name };
   }
   return undefined;
 }

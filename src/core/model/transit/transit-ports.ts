@@ -48,9 +48,28 @@ export function isIcNbManagedPort(view: ZoneView, name: string, port: IcPortBind
   return port?.type === "transit-router-port" || view.icNbIndexes.transitSwitchPortByName.has(name);
 }
 
-/** Checks whether a Transit_Switch_Port has no chassis. Each zone then has its own copy, and IC-SB has no gateway. */
+/**
+ * Checks whether a Transit_Switch_Port or Transit_Router_Port has no chassis. Each zone then has its own copy, which
+ * needs no gateway. The zone of its IC-SB row only shows which controller registered it. If IC-NB was not read, the
+ * zone's copy decides.
+ */
 export function isPortInEveryZone(view: ZoneView, name: string): boolean {
-  return view.icNbIndexes.transitSwitchPortByName.get(name)?.chassis === "";
+  const { icNbIndexes, nbIndexes } = view;
+  if (view.has("icNb", "Transit_Switch", "name")) {
+    const declared =
+      icNbIndexes.transitSwitchPortByName.get(name) ?? icNbIndexes.transitRouterPortByName.get(name);
+    return declared?.chassis === "";
+  }
+  const copy =
+    nbIndexes.switchPortByTransitSwitchPort.get(name) ?? nbIndexes.routerPortByTransitRouterPort.get(name);
+  return copy !== undefined && !REQUESTED_CHASSIS_OPTION.has(copy);
+}
+
+/** Returns the IC-SB row of a port, unless every zone has its own copy. The row's zone receives the port's traffic. */
+export function findOwnedBinding(view: ZoneView, name: string | undefined): IcPortBinding | undefined {
+  return name === undefined || isPortInEveryZone(view, name)
+    ? undefined
+    : view.icSbIndexes.portByName.get(name);
 }
 
 /** A router port that is attached to a transit switch. */

@@ -1,9 +1,12 @@
 /** Compares `doctor` with real packets for the transit switch ports that IC-NB declares, which need OVN 26.09. */
+
 import { beforeAll, expect, it } from "vitest";
+import { analyzeReachability } from "#analysis/reachability/index";
+import { readLabState } from "#test/harness/deployment/lab-state";
 import { PacketOracle } from "#test/harness/packets/packet-oracle";
 import { createHost } from "#test/harness/packets/topology";
 import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
-import { listFindings } from "./compare-packets.ts";
+import { compareDeployedFlows, listFindings } from "./compare-packets.ts";
 
 let oracle: PacketOracle;
 beforeAll(async () => {
@@ -32,4 +35,26 @@ it.each([
   });
   const { works } = await oracle.send({ from: "vm1-1", to: "10.1.1.20", protocol: "icmp" });
   expect([works, await listFindings(oracle, "IC0413")]).toEqual([findings.length === 0, findings]);
+});
+
+it("routes between transit switches through transit router ports without a chassis", async () => {
+  const hosts = [createHost(1, 1, 1), createHost(2, 1, 1)];
+  const commands = hosts.flatMap(({ name, zone, chassis, mac, addresses, gatewayMac }, i) => [
+    `ic trp-add tr1 tr1-${zone} ${gatewayMac} 10.${i + 1}.1.1/24 'chassis=""'`,
+    `ic ts-add ${zone}`,
+    `ic tsp-add ${zone} ${zone}-tr1 type=router peer=tr1-${zone}`,
+    `ic tsp-set-addr ${zone}-tr1 router`,
+    `ic tsp-add ${zone} ${name} chassis=${chassis}`,
+    `ic tsp-set-addr ${name} '${mac} ${addresses[0]}'`,
+  ]);
+  await oracle.deploy({
+    zones: ["az1", "az2"],
+    steps: [["ic tr-add tr1"], ...commands.map((c) => [c])],
+    hosts,
+  });
+  const flows = await compareDeployedFlows(oracle, [{ from: "vm1-1", to: "10.2.1.10", protocol: "icmp" }]);
+  expect(flows).toMatchObject([{ result: "agreement", packets: { works: true } }]);
+  const { groups } = analyzeReachability(await readLabState(oracle.lab));
+  expect(groups.map(({ verdict }) => verdict)).toEqual(["reachable", "reachable"]);
+  expect(await listFindings(oracle)).toEqual([]);
 });

@@ -139,6 +139,36 @@ it("crosses a transit router only from an interconnection gateway to a chassis t
   await expectLostPath("10.2.1.22", "broken", "tr1-az2");
 });
 
+it("resolves a host behind a transit router port only if another zone also has a port with a chassis", async () => {
+  const hosts = [createHost(1, 1, 1), createHost(2, 1, 1)];
+  const addPort = (n: number) =>
+    `ic trp-add tr1 tr1-az${n} 02:00:00:0${n}:01:01 10.${n}.1.1/24 fd00:${n}:1::1/64`;
+  const switches = hosts.flatMap((host) => [
+    `${host.zone} ls-add ls`,
+    `${host.zone} lsp-add-router-port ls ls-tr1 tr1-${host.zone}`,
+    ...hostCommands("ls", host),
+  ]);
+  const ports = ["ic tr-add tr1", `${addPort(1)} 'chassis=""'`, `${addPort(2)} chassis=az2-gw1`];
+  await oracle.deploy({ zones: ["az1", "az2"], steps: [ports, switches], hosts });
+  const addresses = hosts[1]?.addresses ?? [];
+  // The oracle does not wait for ARP and neighbor discovery, so send packets until a zone has the results.
+  const waitForBindings = (zone: string) =>
+    expect
+      .poll(async () => {
+        for (const to of addresses) await oracle.send({ from: "vm1-1", to, protocol: "udp", port: 80 });
+        return (await oracle.lab.query(`${zone}.sb --bare --columns=ip list MAC_Binding`)).split(/\s+/);
+      })
+      .toEqual(expect.arrayContaining([...addresses]));
+  await waitForBindings("az2");
+  for (const to of addresses) await expectFlow("vm1-1", to, ["request", "neighbor-reply-lost"]);
+  await expectLostPath("10.2.1.10", "broken", "tr1-az2");
+  await oracle.change([`${addPort(3)} chassis=az1-gw1`]);
+  await waitForBindings("az1");
+  await oracle.waitForFlows(["az1"]);
+  // The request now arrives. Zone az2 routes the reply itself, and has no switch on its copy of the port.
+  await expectFlow("vm1-1", "10.2.1.10", ["reply", "no-switch-port"]);
+});
+
 it("is unknown at an undeclared router port only if a remote chassis has the port", async () => {
   await oracle.deploy(
     twoZoneDeployment([

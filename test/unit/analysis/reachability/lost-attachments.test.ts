@@ -52,7 +52,7 @@ test("a transit switch port that is declared without a chassis breaks no path", 
 });
 
 test.each([
-  ["", "port tr1-a on tr1 has no gateway: no chassis is set"],
+  ["", undefined],
   ["gw9", "port tr1-a on tr1 has no gateway: no zone has a gateway named gw9"],
   ["hv8", "port tr1-a on tr1 has no gateway: chassis hv8 is not a gateway"],
   ["gw3", undefined],

@@ -412,14 +412,14 @@ test("crosses a transit router to a switch in the other zone", () => {
   const ports = ["trp1", "trp2"];
   for (const n of [1, 2] as const) {
     const nb = `az${n}.nb` as const;
-    const trp = { options: { "interconn-tr": "tr1" } };
+    const pinTo = (chassis: string) => ({ options: { "interconn-tr": "tr1", "requested-chassis": chassis } });
     fixture
       .add(nb, "Logical_Router", { name: "tr1", ports, options: { "interconn-tr": "tr1" } })
       .add(
         nb,
         "Logical_Router_Port",
-        { ...trp, name: "trp1", mac: "aa:aa:aa:aa:bb:01", networks: ["10.0.1.254/24"] },
-        { ...trp, name: "trp2", mac: "aa:aa:aa:aa:bb:02", networks: ["10.0.2.254/24"] },
+        { ...pinTo("gw1"), name: "trp1", mac: "aa:aa:aa:aa:bb:01", networks: ["10.0.1.254/24"] },
+        { ...pinTo("gw2"), name: "trp2", mac: "aa:aa:aa:aa:bb:02", networks: ["10.0.2.254/24"] },
       )
       .set(nb, "Logical_Switch_Port", `ls${n}-lr${n}`, { options: { "router-port": `trp${n}` } })
       .add("ic.sb", "Port_Binding", {

@@ -284,7 +284,7 @@ const TRANSIT_ROUTER = combine(
       name: `trp${i}`,
       mac: `aa:aa:aa:aa:bb:0${i}`,
       networks: [`10.0.${i}.254/24`],
-      options,
+      options: { ...options, "requested-chassis": `gw${i}` },
     }));
     return [
       addNb(n, "Logical_Router", { name: "tr1", ports: ["trp1", "trp2"], options }),

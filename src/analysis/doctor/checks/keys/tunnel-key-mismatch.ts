@@ -5,7 +5,13 @@ import { nbctlFix, recomputeNorthdFix, syncOnceFix } from "#analysis/fixes/fixes
 import { changeElement } from "#analysis/fixes/nb-writes";
 import { createFaultId } from "#core/model/diagnostics/faults";
 import type { RowRef, ZoneView } from "#core/model/index";
-import { findSwitchForTransitSwitch, routerRef, switchPortRef, switchRef } from "#core/model/index";
+import {
+  findSwitchForTransitSwitch,
+  routerPortRef,
+  routerRef,
+  switchPortRef,
+  switchRef,
+} from "#core/model/index";
 import {
   SWITCH_TUNNEL_KEY,
   TRANSIT_ROUTER_OPTION,
@@ -22,7 +28,7 @@ export const tunnelKeyMismatch = defineCheck({
   subject: "interconnection",
   severity: "error",
   awaits: "northd",
-  title: "a transit switch or its port has different tunnel keys in a zone and in IC-SB",
+  title: "a transit switch or a transit port has different tunnel keys in a zone and in IC-SB",
   inChange: { validation: "skip" },
   findIn: (zone) => [...findSwitchMismatches(zone), ...findPortMismatches(zone)],
 });
@@ -60,14 +66,17 @@ function* findSwitchMismatches({ name: zone, view }: LoadedZone): Generator<Find
 function* findPortMismatches({ name: zone, view }: LoadedZone): Generator<Finding> {
   for (const { _uuid, logical_port: name, transit_switch: on, tunnel_key: wanted } of view.icSb
     .Port_Binding) {
-    const port = view.nbIndexes.switchPortByName.get(name);
+    const switchPort = view.nbIndexes.switchPortByName.get(name);
+    const routerPort = view.nbIndexes.routerPortByTransitRouterPort.get(name);
+    const port = switchPort ?? routerPort;
+    const row = switchPort ? switchPortRef(switchPort) : routerPort && routerPortRef(routerPort);
     const bound = view.sbIndexes.portByName.get(name);
-    if (port === undefined || bound === undefined || bound.tunnel_key === wanted) continue;
+    if (row === undefined || bound === undefined || bound.tunnel_key === wanted) continue;
     if (TUNNEL_KEY_OPTION.get(port) !== String(wanted)) continue;
     yield {
       zone,
       text: `port ${name} on ${on} has tunnel key ${bound.tunnel_key} in zone ${zone} but ${wanted} in IC-SB: traffic to the port is lost`,
-      rows: [switchPortRef(port)],
+      rows: [row],
       faults: [createFaultId("tunnel-key-mismatch", zone, _uuid)],
       fix: [recomputeNorthdFix(zone)],
     };

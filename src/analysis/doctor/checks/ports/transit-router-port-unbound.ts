@@ -2,6 +2,7 @@ import { defineCheck } from "#analysis/doctor/model/check";
 import { declareChassisFix } from "#analysis/fixes/gateway-fixes";
 import { findDeclaredChassisFault } from "#analysis/reachability/index";
 import { createMissingGatewayId, getFaultId } from "#core/model/diagnostics/faults";
+import { isPortInEveryZone } from "#core/model/transit/transit-ports";
 import { listDeclaredPorts } from "#deployment/ports/resolved-ports";
 
 /** A declared port is bound by the zone that owns its chassis, and other zones have tunnels only to gateways. */
@@ -17,12 +18,14 @@ export const transitRouterPortUnbound = defineCheck({
       const fault = findDeclaredChassisFault(deployment, port);
       const isUnregistered = kind === "Transit_Router_Port" && binding === undefined;
       if (declaration === undefined || (fault === null && !isUnregistered)) continue;
+      const needsChassis = !isPortInEveryZone(deployment.ic, name);
+      const state = needsChassis ? "bound in any zone" : "registered in IC-SB, so no zone has it";
       yield {
         zone: fault?.zone ?? null,
-        text: fault?.text ?? `port ${name} of transit router ${router} is not bound in any zone`,
+        text: fault?.text ?? `port ${name} of transit router ${router} is not ${state}`,
         rows: [{ database: "icNb", table: kind, uuid: declaration._uuid, name }],
         faults: fault === null ? [] : [getFaultId(fault), createMissingGatewayId(declaration.chassis)],
-        fix: [declareChassisFix(kind, name)],
+        fix: needsChassis ? [declareChassisFix(kind, name)] : [],
       };
     }
   },

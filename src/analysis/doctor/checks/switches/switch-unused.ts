@@ -1,5 +1,6 @@
 import { detectForeignIcDatabases } from "#analysis/doctor/facts/zones/foreign-ic-databases";
 import { defineCheck } from "#analysis/doctor/model/check";
+import { isPortInEveryZone } from "#core/model/transit/transit-ports";
 
 export const switchUnused = defineCheck({
   code: "IC0303",
@@ -14,7 +15,8 @@ export const switchUnused = defineCheck({
     for (const { _uuid: uuid, name } of ic.icNb.Transit_Switch) {
       const ports = ic.icSbIndexes.portBySwitch.find(name);
       const zones = new Set(ports.map((port) => port.availability_zone));
-      if (zones.size > 1) continue;
+      const spansZones = ports.some((port) => isPortInEveryZone(ic, port.logical_port));
+      if (zones.size > 1 || spansZones) continue;
       const [only] = zones;
       const what =
         only === undefined

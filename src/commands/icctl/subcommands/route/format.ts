@@ -66,6 +66,7 @@ export function formatRouteExplanation(
   const style = {
     learned: palette.healthy,
     static: palette.healthy,
+    connected: palette.healthy,
     advertised: palette.healthy,
     rejected: palette.failed,
     "not-found": palette.failed,
@@ -73,8 +74,8 @@ export function formatRouteExplanation(
   }[found.verdict];
   const warnings = formatFailedComponents(found.failedComponents, palette);
   const parts = [`${palette.wrap(style(annotate(formatRouteVerdict(found))))}\n${warnings}`];
-  // Rejected routes are not a problem if static routes are used instead of route exchange.
-  const paths = found.verdict === "static" && !verbose ? [] : found.paths;
+  // Rejected routes are not a problem if static routes or a transit router replace route exchange.
+  const paths = (found.verdict === "static" || found.verdict === "connected") && !verbose ? [] : found.paths;
   const shown = verbose ? paths : selectRelevantPaths(paths);
   const rows = shown.flatMap((path) => formatPathRows(path, verbose)).map((row) => row.map(annotate));
   const more = paths.length - shown.length;
