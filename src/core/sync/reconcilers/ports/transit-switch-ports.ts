@@ -168,10 +168,10 @@ function planSwitchPort(view: ZoneView, plan: Plan, name: string, requested: Res
   const logicalSwitch = wanted && findSwitchForTransitSwitch(view, wanted.transitSwitch.name);
   const sameNamePort = view.nbIndexes.switchPortByName.get(name);
   if (wanted !== undefined && sameNamePort !== undefined && !existing.includes(sameNamePort)) {
-    // This port was created as an ordinary remote port by a controller that does not support
-    // Transit_Switch_Port.
-    if (sameNamePort.type === "remote" && logicalSwitch?.ports.includes(sameNamePort._uuid))
-      existing.push(sameNamePort);
+    // A controller created this port as an ordinary remote port, because it did not have the Transit_Switch_Port.
+    // OVN's controller can later change the type of such a port without marking it, but the key identifies it.
+    const isCopy = sameNamePort.type === "remote" || TUNNEL_KEY_OPTION.get(sameNamePort) === wanted.key;
+    if (isCopy && logicalSwitch?.ports.includes(sameNamePort._uuid)) existing.push(sameNamePort);
     else {
       plan.reject({
         reason: "port-name-taken",

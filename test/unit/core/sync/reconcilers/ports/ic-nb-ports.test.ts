@@ -100,6 +100,21 @@ describe("an IC-NB transit switch port", () => {
         'nb ~ Logical_Switch_Port tsp1: type="", options:interconn-tsp=tsp1, options:requested-tnl-key=5',
       ],
     },
+    ...["5", "6"].map((key) => ({
+      name: `takes over an unmarked local port only if it has the registered key: ${key}`,
+      given: mergeRows(twoZones(), switchBinding(), {
+        ...transitSwitchPort(),
+        nb: {
+          Logical_Switch: [{ name: "ts1", other_config: { "interconn-ts": "ts1" }, ports: ["tsp1"] }],
+          Logical_Switch_Port: [
+            { name: "tsp1", addresses: ["02:00:00:00:00:01"], options: { "requested-tnl-key": key } },
+          ],
+        },
+      }),
+      ...(key === "5"
+        ? { operations: ["nb ~ Logical_Switch_Port tsp1: options:interconn-tsp=tsp1"] }
+        : { messages: rejectionLines("port-name-taken", "Logical_Switch_Port tsp1") }),
+    })),
     {
       name: "is not created if a switch port has its name",
       given: mergeRows(twoZones(), transitSwitchPort(), switchBinding(), {

@@ -106,7 +106,7 @@ function copyWithPeers({ p3 = {}, cron = [], record }: Peers = {}): FixtureRows 
         name: `gw-${zone}`,
         availability_zone: zone,
         encaps: [zone],
-        external_ids: cron.includes(zone) ? { "interconn-grace-seconds": "130" } : {},
+        external_ids: Object.fromEntries(cron.includes(zone) ? [["interconn-grace-seconds", "130"]] : []),
       })),
     },
   });
