@@ -6,7 +6,7 @@ import type { Resource, ResourceKind, ResourceKindName } from "./resources.ts";
 import { findResourceTables, RESOURCE_KINDS } from "./resources.ts";
 
 export interface ResourceChange
-  extends Pick<Resource, "name" | "tag" | "transitSwitch" | "prefix" | "router"> {
+  extends Pick<Resource, "name" | "tenant" | "tag" | "transitSwitch" | "prefix" | "router"> {
   /**
    * The old and new values. An added resource has no `old` value, and a removed resource has no `new` value.
    */

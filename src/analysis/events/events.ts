@@ -1,5 +1,4 @@
 /** Turns resource differences into events by adding a timestamp and the cause of each change. */
-import type { TagTenant } from "#deployment/domains/tag-tenants";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { ChangeCause } from "./causes.ts";
 import { findChangeCause } from "./causes.ts";
@@ -8,7 +7,11 @@ import type { ResourceChange, ResourceDiff } from "./compare.ts";
 export interface ExplainedChange extends ResourceChange {
   readonly cause?: ChangeCause;
   /** The tenants that a finding counts against; empty if it is not specific to any. */
-  readonly tenants?: readonly TagTenant[];
+  readonly tenants?: readonly {
+    readonly transit: string;
+    readonly tag: string | null;
+    readonly tenant?: string;
+  }[];
 }
 
 /** A change to one kind of resource in one zone. */

@@ -2,6 +2,7 @@
  * Maps rows to user-level resources such as gateways and learned routes. Resources are identified by name,
  * because a restored database has different UUIDs.
  */
+
 import type { AnyRow, OvsSchema, ReplicaTable, Uuid } from "ovsdb-client-ts";
 import type { DatabaseName, RowOf, TableOf, ZoneOwnedTable, ZoneOwnerColumn } from "#core/model/index";
 import {
@@ -12,8 +13,8 @@ import {
   ZONE_OWNED_TABLES,
 } from "#core/model/index";
 import { OWNER_COLUMN } from "#core/model/rbac/index";
-import type { TagTenant } from "#deployment/domains/tag-tenants";
-import { findRouteTenant, findTagTenants } from "#deployment/domains/tag-tenants";
+import type { TenantShare } from "#deployment/domains/tenants";
+import { findRouteTenant, findTransitTenants, getTagShare } from "#deployment/domains/tenants";
 import type { AnyRowSource, DeploymentState, ZoneDumps, ZoneState } from "#deployment/state/deployment-state";
 import { getTable, isPeer } from "#deployment/state/deployment-state";
 import type { TableSelection } from "#deployment/state/table-selection";
@@ -27,7 +28,9 @@ export interface Resource {
   /** The part of the resource that can change without affecting the resource's name. */
   readonly value: string;
   readonly transitSwitch?: string;
-  /** The tenant of a port or an advertised route, if route tags define tenants on its switch. */
+  /** The name of the tenant of a port or an advertised route, if its switch is shared. */
+  readonly tenant?: string;
+  /** The tag of that tenant, if route tags define tenants on the switch. */
   readonly tag?: string;
   readonly prefix?: string;
   readonly router?: string;
@@ -155,8 +158,9 @@ function defineOwnedKind<T extends ZoneOwnedTable>(
   });
 }
 
-function describeTenant(owner: TagTenant | null | undefined): Pick<Resource, "tag"> {
-  return owner?.tag ? { tag: owner.tag } : {};
+function describeTenant(owner: TenantShare | null | undefined): Pick<Resource, "tenant" | "tag"> {
+  const isKnown = owner && owner.tenantName !== getTagShare(owner.transit, null).tenantName;
+  return isKnown ? { tenant: owner.tenantName, ...(owner.tag && { tag: owner.tag }) } : {};
 }
 
 function getOwnerName({ ic }: DeploymentState, row: ZoneOwnerColumn): string {
@@ -189,7 +193,7 @@ const CUSTOM_OWNED_KINDS: readonly ResourceKind[] = [
       name: `${logical_port} on ${transitSwitch}`,
       value: gateway === "" ? "no gateway" : gateway,
       transitSwitch,
-      ...describeTenant(findTagTenants(deployment, transitSwitch)?.ports.get(logical_port)),
+      ...describeTenant(findTransitTenants(deployment, transitSwitch)?.ports.get(logical_port)),
     }),
   ),
   defineOwnedKind("advertised route", "Route", (route, deployment) => {

@@ -2,11 +2,11 @@
 
 import { isDefaultRoute, parsePrefix } from "#core/net/prefix";
 import { getOrCreate } from "#core/util/maps";
-import { getDomainRows, hasTransit, listRouterDomains } from "#deployment/domains/domain-rows";
+import { getDomainRows, listRouterDomains } from "#deployment/domains/domain-rows";
 import type { RoutingDomain } from "#deployment/domains/routing-domains";
-import { divideRoutingDomains, listRoutingDomains } from "#deployment/domains/routing-domains";
+import { divideRoutingDomains, hasTransit, listRoutingDomains } from "#deployment/domains/routing-domains";
+import { isHub } from "#deployment/domains/shared-transits";
 import { listTenantDomains } from "#deployment/domains/tenant-domains";
-import { isHub } from "#deployment/domains/tenant-transits";
 import type { RouterSelector } from "#deployment/names/router-selector";
 import { getTenantSelection } from "#deployment/scope/selected-tenants";
 import type { DeploymentState } from "#deployment/state/deployment-state";

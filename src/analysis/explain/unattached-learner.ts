@@ -2,7 +2,7 @@
 
 import { listRouterPorts } from "#core/model/index";
 import { WITHDRAWN_KEY } from "#core/schema/keys/index";
-import { listNearestTransits } from "#deployment/domains/tenant-transits";
+import { listNearestTransits } from "#deployment/domains/local-parts";
 import type { RouterSelector } from "#deployment/names/router-selector";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { AdvertiseResult } from "./rules/advertise-results.ts";

@@ -14,7 +14,7 @@ import type { LoadBalancer } from "#core/schema/nb";
 import { groupByKeys } from "#core/util/group-by";
 import { getOrCreate } from "#core/util/maps";
 import { reportProgress } from "#core/util/progress";
-import { listTransits } from "#deployment/domains/tenant-transits";
+import { listTransits } from "#deployment/domains/routing-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { withMemoization } from "#deployment/state/deployment-state";
 import { omitIgnoredOptions } from "#deployment/state/ignored-options";

@@ -3,10 +3,8 @@
 import type { AnyRow } from "ovsdb-client-ts";
 import { memoizeByIdentity } from "#core/model/index";
 import { groupByKeys } from "#core/util/group-by";
-import { hasTransit } from "#deployment/domains/domain-rows";
 import type { RoutingDomain } from "#deployment/domains/routing-domains";
-import { listRoutingDomains } from "#deployment/domains/routing-domains";
-import { listTransits } from "#deployment/domains/tenant-transits";
+import { hasTransit, listRoutingDomains, listTransits } from "#deployment/domains/routing-domains";
 import { RowCollector } from "#deployment/scope/row-collector";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { findChangedRows } from "./changed-rows.ts";

@@ -68,6 +68,5 @@ export {
   describeAssertionResult,
   evaluateAssertions,
   evaluateAssertionsInSteps,
-  findAssertedRouters,
   listAssertedZones,
 } from "./assertions/assertions.ts";

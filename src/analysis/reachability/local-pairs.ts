@@ -12,7 +12,7 @@ import { parseRoutePrefix } from "#core/net/prefix";
 import type { LogicalRouterStaticRoute } from "#core/schema/nb";
 import { groupByKeys } from "#core/util/group-by";
 import { getOrCreate } from "#core/util/maps";
-import type { ZoneRouter } from "#deployment/domains/domain-rows";
+import type { ZoneRouter } from "#deployment/domains/local-parts";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { DomainState } from "./ends/domains.ts";
 import type { EndGroup } from "./ends/end-groups.ts";

@@ -8,8 +8,8 @@ import { findTransitSwitchOfRouterPort } from "#core/model/transit/transit-ports
 import { TRANSIT_ROUTER_OPTION } from "#core/schema/keys/index";
 import { groupByKeys } from "#core/util/group-by";
 import { runSteps } from "#core/util/steps";
-import type { ZoneRouter } from "#deployment/domains/domain-rows";
-import { findLocalPart } from "#deployment/domains/tenant-transits";
+import type { ZoneRouter } from "#deployment/domains/local-parts";
+import { findLocalPart } from "#deployment/domains/local-parts";
 import { listInterconnectionPorts } from "#deployment/ports/resolved-ports";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { withMemoization } from "#deployment/state/deployment-state";

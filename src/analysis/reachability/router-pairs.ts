@@ -2,7 +2,7 @@
 
 import { joinKey } from "#core/model/index";
 import { groupByKeys } from "#core/util/group-by";
-import { listAttachedRouters } from "#deployment/domains/tenant-transits";
+import { listAttachedRouters } from "#deployment/domains/local-parts";
 import type { PathNetwork } from "../paths/paths.ts";
 import { lookupCoveringRoutes } from "../routing/route-lookup.ts";
 import { explainMissingRoute } from "../trace/index.ts";

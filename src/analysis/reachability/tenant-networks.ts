@@ -7,8 +7,10 @@ import { TRANSIT_ROUTER_OPTION, TRANSIT_SWITCH_KEY } from "#core/schema/keys/ind
 import { groupByKeys } from "#core/util/group-by";
 import { compareNatural } from "#core/util/natural-order";
 import { getDomainRows } from "#deployment/domains/domain-rows";
-import { findRouteTenant, formatTenant } from "#deployment/domains/tag-tenants";
-import { isHub, listNearestTransits, listTransits, preferPrivate } from "#deployment/domains/tenant-transits";
+import { listNearestTransits } from "#deployment/domains/local-parts";
+import { listTransits } from "#deployment/domains/routing-domains";
+import { preferPrivate } from "#deployment/domains/shared-transits";
+import { findRouteTenant } from "#deployment/domains/tenants";
 import { findZoneByUuid } from "#deployment/ports/resolved-ports";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { withMemoization } from "#deployment/state/deployment-state";
@@ -27,10 +29,8 @@ export interface TenantNetwork extends PathNetwork {
   readonly routerPort?: string;
   /** The transit switches and transit routers through which other zones would reach the network. */
   readonly transits: readonly string[];
-  /** SWITCH/TAG for each tenant by tag. Otherwise the `transits`, without the shared ones if there are others. */
+  /** The name of each tenant on a shared transit, and the other `transits`. A hub is omitted if there are others. */
   readonly tenants: readonly string[];
-  /** Set if `tenants` has only shared switches. The other networks on those can belong to other tenants. */
-  readonly isOnlyOnHub?: true;
 }
 
 /** Lists the networks of all interconnected routers, sorted by zone, router and prefix. Traces no packet. */
@@ -64,13 +64,13 @@ function describeNetwork(network: NetworkState): TenantNetwork {
   const routes = listUnreadRoutes(network);
   const advertising = routes.map((route) => route.transit_switch).sort(compareNatural);
   const transits = [...new Set(routes.length > 0 ? advertising : listNetworkTransits(network))];
-  const tagged = [
+  const shares = [
     ...listTenantPorts(network),
     ...routes.flatMap((route) => findRouteTenant(domain.deployment, route) ?? []),
   ];
   const tenants = preferPrivate(domain.deployment, transits).flatMap((transit) => {
-    const own = tagged.filter((tenant) => tenant.transit === transit);
-    return own.length === 0 ? transit : own.map(formatTenant);
+    const own = shares.filter((tenant) => tenant.transit === transit);
+    return own.length === 0 ? transit : own.map(({ tenantName }) => tenantName);
   });
   return {
     zone,
@@ -81,8 +81,6 @@ function describeNetwork(network: NetworkState): TenantNetwork {
     ...(port && { routerPort: port.name }),
     transits,
     tenants: [...new Set(tenants)],
-    ...(tenants.length > 0 &&
-      tenants.every((name) => isHub(domain.deployment, name)) && { isOnlyOnHub: true }),
   };
 }
 

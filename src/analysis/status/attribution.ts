@@ -3,21 +3,20 @@
 import { isFaultOfKind } from "#core/model/diagnostics/faults";
 import { splitEnd } from "#core/model/transit/assertions";
 import { selectDistinct } from "#core/util/group-by";
-import { hasTransit } from "#deployment/domains/domain-rows";
+import { listLinkedRouters, listNearestTransits } from "#deployment/domains/local-parts";
 import type { RouterMember, RoutingDomain, RoutingDomainMember } from "#deployment/domains/routing-domains";
-import { findRoutingDomain } from "#deployment/domains/routing-domains";
+import { findRoutingDomain, hasTransit, listTransits } from "#deployment/domains/routing-domains";
 import { listRowDomains, listRowMembers } from "#deployment/domains/row-domains";
-import type { TagTenant } from "#deployment/domains/tag-tenants";
-import { findTagTenants } from "#deployment/domains/tag-tenants";
+import { hasTagRules, preferPrivate } from "#deployment/domains/shared-transits";
 import { findRowPortName, listRowTenantPorts } from "#deployment/domains/tenant-domains";
+import type { TenantShare } from "#deployment/domains/tenants";
 import {
-  hasSeparateRouters,
+  findTransitTenants,
+  getTagShare,
+  hasStatePerTransit,
   hasTenants,
-  listLinkedRouters,
-  listNearestTransits,
-  listTransits,
-  preferPrivate,
-} from "#deployment/domains/tenant-transits";
+  listDomainTenants,
+} from "#deployment/domains/tenants";
 import { listZoneTransitPorts } from "#deployment/ports/resolved-ports";
 import { isDomainTable } from "#deployment/scope/scoped-database";
 import { listSelectedMembers } from "#deployment/scope/select-domains";
@@ -43,8 +42,8 @@ export interface AttributedFinding extends Pick<DoctorFinding, "zone" | "suspect
   readonly domains: readonly RoutingDomain[];
   /** The transit switches and routers that the finding counts against. */
   readonly transits: readonly string[];
-  /** The tenants by tag that the finding counts against. It does not count against the other tenants of their switch. */
-  readonly tenants: readonly TagTenant[];
+  /** The tenants of shared transits that the finding counts against. It does not count against the other tenants of their switch. */
+  readonly tenants: readonly TenantShare[];
   /** The port whose loss the finding reports, or is an effect of. */
   readonly lostPort: LostPort | undefined;
   /** The router that the finding counts against, as ZONE/ROUTER, if it concerns none of the router's remaining switches. */
@@ -210,16 +209,21 @@ function listFindingTenants(
   { rows }: DoctorFinding,
   transit: string,
   lostPort: LostPort | undefined,
-): TagTenant[] {
-  if (findTagTenants(deployment, transit) === null) return [];
-  if (lostPort?.transit === transit) return [{ transit, tag: lostPort.tag }];
+): TenantShare[] {
+  if (findTransitTenants(deployment, transit) === null) return [];
+  const byTag = hasTagRules(deployment, transit);
+  if (lostPort?.transit === transit) return byTag ? [getTagShare(transit, lostPort.tag)] : [];
   const ports = rows
     .flatMap((row) => listRowTenantPorts(deployment, row))
     .filter((port) => port.transit === transit);
-  const tags = new Set(ports.map(({ tag }) => tag));
   // A port that has lost its router port has lost its tag too.
-  if (tags.size === 0 && rows.some((row) => findRowPortName(deployment, row) !== undefined)) tags.add(null);
-  return Array.from(tags, (tag) => ({ transit, tag }));
+  if (byTag && ports.length === 0 && rows.some((row) => findRowPortName(deployment, row) !== undefined))
+    return [getTagShare(transit, null)];
+  return selectDistinct(ports, ({ tenantName }) => tenantName).map(({ tenantName, tag }) => ({
+    transit,
+    tenantName,
+    tag,
+  }));
 }
 
 /**
@@ -232,7 +236,7 @@ function createSelectionTest(deployment: DeploymentState): (transit: string) => 
   const lostPorts = listDisconnectedPorts(deployment);
   const selected = listSelectedMembers(deployment, selector).flatMap((member) => {
     const domain = findRoutingDomain(deployment, member);
-    const whole = domain !== null && !hasSeparateRouters(deployment, domain) ? listTransits(domain) : null;
+    const whole = domain !== null && !hasSeparateStates(deployment, domain) ? listTransits(domain) : null;
     if (member.kind !== "router")
       return [
         member.name,
@@ -245,6 +249,11 @@ function createSelectionTest(deployment: DeploymentState): (transit: string) => 
     ];
   });
   return (transit) => selected.includes(transit);
+}
+
+function hasSeparateStates(deployment: DeploymentState, domain: RoutingDomain): boolean {
+  const tenants = listDomainTenants(deployment, domain);
+  return tenants.length > 1 || tenants.some((tenant) => hasStatePerTransit(deployment, tenant));
 }
 
 function areLinked(deployment: DeploymentState, a: RouterMember, b: RouterMember): boolean {
@@ -290,7 +299,7 @@ export function omitOtherTenants(
   const tests = [deployment, ...(baseline ? [baseline] : [])].map(createSelectionTest);
   const isSelected = (transit: string) => tests.some((test) => test(transit));
   const selection = getTenantSelection(deployment);
-  const isOfSelectedTag = (transit: string, tenants: readonly TagTenant[]) => {
+  const isOfSelectedTag = (transit: string, tenants: readonly TenantShare[]) => {
     const own = tenants.filter((tenant) => tenant.transit === transit);
     return own.length === 0 || own.some((tenant) => !selection?.excludesTenant(tenant));
   };
@@ -323,9 +332,10 @@ export function omitOtherTenants(
     ...(own && { assertions: countAssertions(own) }),
     findings,
     skipped: [...report.skipped, ...selectDistinct(gaps, ({ reason }) => reason)].filter(
-      ({ transit, tag }) =>
+      ({ transit, tenant }) =>
         transit === undefined ||
-        (isSelected(transit) && (tag === undefined || !selection?.excludesTenant({ transit, tag }))),
+        (isSelected(transit) &&
+          (tenant === undefined || !selection?.excludesTenant({ transit, tenantName: tenant }))),
     ),
   };
 }
@@ -342,23 +352,28 @@ function listUnknownTagGaps(
   if (getFindingState(finding) === "healthy") return [];
   const { zone, code, rows } = finding;
   const ports = rows.flatMap((row) => listRowTenantPorts(deployment, row));
-  return tenants.flatMap(({ transit, tag }) => {
-    if (tag !== null || ports.some((port) => port.transit === transit && port.routerPort)) return [];
+  return tenants.flatMap(({ transit, tenantName }) => {
+    if (
+      tenantName !== getTagShare(transit, null).tenantName ||
+      ports.some((port) => port.transit === transit && port.routerPort)
+    )
+      return [];
     const reason = `a port on ${transit} has a fault (${code}), and its tenant is unknown; check the whole switch`;
     return { zone, transit, reason, failed: false, checks: [code] };
   });
 }
 
 /** Omits the transit datapaths and the tenants by tag that `--switch` and `--router` do not select. */
-export function selectTransitStatuses<
-  T extends { readonly name: string; readonly transit?: string; readonly tag?: string | null },
->(deployment: DeploymentState, statuses: readonly T[]): T[] {
+export function selectTransitStatuses<T extends { readonly name: string; readonly transit?: string }>(
+  deployment: DeploymentState,
+  statuses: readonly T[],
+): T[] {
   const isSelected = createSelectionTest(deployment);
   const selection = getTenantSelection(deployment);
-  return statuses.filter(({ name, transit, tag = null }) =>
+  return statuses.filter(({ name, transit }) =>
     transit === undefined
       ? isSelected(name)
-      : isSelected(transit) && !selection?.excludesTenant({ transit, tag }),
+      : isSelected(transit) && !selection?.excludesTenant({ transit, tenantName: name }),
   );
 }
 

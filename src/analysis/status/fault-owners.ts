@@ -1,7 +1,6 @@
-import { formatTenant } from "#deployment/domains/tag-tenants";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { AttributedFinding } from "./attribution.ts";
-import { listTenants } from "./tenant-states.ts";
+import { listDomainStates } from "./tenant-states.ts";
 
 /** @internal The tenant, the zone or the IC databases against which a finding counts. */
 export interface FaultOwner {
@@ -28,10 +27,10 @@ export function getFaultOwner({ zones }: DeploymentState, fault: AttributedFindi
   if (!isTenantFault)
     return zone !== null && zones.has(zone) ? { id, kind: "zone", name: zone } : { id, kind: "ic", name: "" };
   const [name = ""] = [
-    ...tenants.map(formatTenant),
+    ...tenants.map(({ tenantName }) => tenantName),
     ...transits,
     ...(detachedRouter === undefined ? [] : [detachedRouter]),
-    ...domains.flatMap(listTenants).map((tenant) => tenant.name),
+    ...domains.flatMap(listDomainStates).map((tenant) => tenant.name),
   ];
   return { id, kind: "tenant", name };
 }

@@ -73,14 +73,14 @@ export interface ZoneStatus extends Health {
   readonly liveness: Omit<ZoneLiveness, "zone" | "configIndex">;
 }
 
-/** The health of a transit switch, a transit router, a tenant that a route tag defines, or a detached router. */
+/** The health of a transit switch, a transit router, a tenant of a shared transit, or a detached router. */
 export interface TenantStatus extends Health {
-  readonly kind: "transit-switch" | "transit-router" | "route-tag" | "router";
-  /** The name has the form SWITCH/TAG for the kind `route-tag`, and ZONE/ROUTER for a detached router. */
+  readonly kind: "transit-switch" | "transit-router" | "route-tag" | "hub-tenant" | "router";
+  /** SWITCH/TAG for a `route-tag`, HUB/OWNER or HUB/ZONE/ROUTER for a `hub-tenant`, and ZONE/ROUTER for a `router`. */
   readonly name: string;
-  /** For the kind `route-tag`, the transit switch. The state of that switch omits the faults of single tenants. */
+  /** For a `route-tag` or a `hub-tenant`, the shared transit. Its own state omits the faults of single tenants. */
   readonly transit?: string;
-  /** For the kind `route-tag`, the tag; null for the ports that have no tag, or whose tag is unknown. */
+  /** For a `route-tag`, the tag; null for the ports whose tag is unknown. */
   readonly tag?: string | null;
   /**
    * `tenant` means that the fault is in a tenant's own rows, and does not count against a zone. `zone` means that

@@ -6,9 +6,9 @@ import { listAttachedTransitSwitches } from "#core/model/index";
 import { findPeerRouterPort } from "#core/model/workloads/switch-ports";
 import { WITHDRAWN_KEY } from "#core/schema/keys/index";
 import type { LogicalRouterPort } from "#core/schema/nb";
+import { listNearestTransits } from "#deployment/domains/local-parts";
+import { findTenantTag } from "#deployment/domains/route-tags";
 import type { RouterMember } from "#deployment/domains/routing-domains";
-import { findTenantTag } from "#deployment/domains/tag-tenants";
-import { listNearestTransits } from "#deployment/domains/tenant-transits";
 import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
 import type { DoctorFinding } from "../doctor/index.ts";
 import {

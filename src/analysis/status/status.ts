@@ -9,8 +9,7 @@ import { SEQUENCE_NUMBERS_FEATURE } from "#core/model/index";
 import { requireArguments } from "#core/util/arguments";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { groupByKeys } from "#core/util/group-by";
-import { formatTenant } from "#deployment/domains/tag-tenants";
-import { hasTenants } from "#deployment/domains/tenant-transits";
+import { hasTenants } from "#deployment/domains/tenants";
 import { getTenantSelection } from "#deployment/scope/selected-tenants";
 import { describeUnreachable } from "#deployment/state/database-dump";
 import type { DeploymentState } from "#deployment/state/deployment-state";
@@ -127,9 +126,9 @@ export function deriveStatus(
   const isTenantGap = skipped.some(({ transit }) => transit !== undefined) && hasTenants(deployment);
   const gaps = groupByKeys(
     [...skipped, ...listUndecidedOutages(unscoped, attributed)],
-    ({ transit, tag }) => {
+    ({ transit, tenant }) => {
       if (!isTenantGap || transit === undefined) return [undefined];
-      return [tag === undefined ? transit : formatTenant({ transit, tag })];
+      return [tenant ?? transit];
     },
   );
   const zones = [...deployment.zones.values()].map((zone): ZoneStatus => {

@@ -1,12 +1,15 @@
 /** Derives the status of each tenant from its own findings, and from the zones and IC databases that it uses. */
 
-import { groupByKeys } from "#core/util/group-by";
+import { memoizeByIdentity } from "#core/model/index";
+import { groupByKeys, selectDistinct } from "#core/util/group-by";
+import { getOrCreate } from "#core/util/maps";
 import { compareNatural } from "#core/util/natural-order";
-import { hasTransit } from "#deployment/domains/domain-rows";
 import type { RoutingDomain } from "#deployment/domains/routing-domains";
-import { listRoutingDomains } from "#deployment/domains/routing-domains";
-import type { TagTenant } from "#deployment/domains/tag-tenants";
-import { formatTenant, listTagTenants, listTenantPorts } from "#deployment/domains/tag-tenants";
+import { hasTransit, listRoutingDomains } from "#deployment/domains/routing-domains";
+import type { SharedPort } from "#deployment/domains/shared-transits";
+import { findSharedTransit } from "#deployment/domains/shared-transits";
+import type { TenantShare } from "#deployment/domains/tenants";
+import { getTagShare, listTenantPorts, listTenantShares } from "#deployment/domains/tenants";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { DoctorReport } from "../doctor/index.ts";
 import { getFindingState } from "../doctor/index.ts";
@@ -40,31 +43,32 @@ export function deriveTenantStatuses(
   const byTransit = groupByKeys(attributed, (finding) =>
     finding.transits.filter((name) => !finding.tenants.some(({ transit }) => transit === name)),
   );
-  const byTag = groupByKeys(attributed, (finding) => finding.tenants.map(formatTenant));
+  const byTenant = groupByKeys(attributed, (finding) => finding.tenants.map(({ tenantName }) => tenantName));
   const byDependent = groupByKeys(attributed, ({ dependents }) => dependents);
-  const faultyTags = attributed.flatMap((finding) => finding.tenants);
+  const faultyShares = attributed.flatMap((finding) => finding.tenants);
   const tenants = listRoutingDomains(deployment).flatMap((domain) => {
     const domainStatus = { zones, ic, used: listUsedZones(domain) };
-    return listTenants(domain).flatMap(({ kind, name }): TenantStatus[] => {
+    return listDomainStates(domain).flatMap(({ kind, name }): TenantStatus[] => {
       const shared = { ...domainStatus, outages: byDependent.get(name) ?? [] };
+      // The rows of a tenant on a hub count against its private transit.
       const findings = (kind === "router" ? byDomain.get(domain) : byTransit.get(name)) ?? [];
       const ownGaps = gaps.get(name) ?? [];
-      const tags = kind === "transit-switch" ? listShownTags(deployment, name, faultyTags) : [];
-      const ofTags = tags.map((tenant): TenantStatus => {
-        const own = [...findings, ...(byTag.get(formatTenant(tenant)) ?? [])];
-        const used = listTagZones(deployment, tenant);
-        const health = deriveTenantHealth(
-          deployment,
-          own,
-          [...ownGaps, ...(gaps.get(formatTenant(tenant)) ?? [])],
-          {
-            ...shared,
-            used,
-          },
-        );
-        return { kind: "route-tag", name: formatTenant(tenant), transit: name, tag: tenant.tag, ...health };
+      const shares = kind === "router" ? [] : listShownShares(deployment, name, faultyShares);
+      const ofShares = shares.map((share): TenantStatus => {
+        const { tenantName, tag } = share;
+        const own = [...findings, ...(byTenant.get(tenantName) ?? [])];
+        const allGaps = [...ownGaps, ...(gaps.get(tenantName) ?? [])];
+        const health = deriveTenantHealth(deployment, own, allGaps, {
+          ...shared,
+          used: listShareZones(deployment, share),
+        });
+        const isTag = tenantName === getTagShare(name, tag).tenantName;
+        return isTag
+          ? { kind: "route-tag", name: tenantName, transit: name, tag, ...health }
+          : { kind: "hub-tenant", name: tenantName, transit: name, ...health };
       });
-      return [{ kind, name, ...deriveTenantHealth(deployment, findings, ownGaps, shared) }, ...ofTags];
+      const own = [...new Set([...findings, ...(byTenant.get(name) ?? [])])];
+      return [{ kind, name, ...deriveTenantHealth(deployment, own, ownGaps, shared) }, ...ofShares];
     });
   });
   const byRouter = groupByKeys(attributed, ({ detachedRouter }) =>
@@ -82,22 +86,38 @@ export function listUsedZones({ routers, switches, unreadZones }: RoutingDomain)
   return [...new Set([...[...routers, ...switches].map(({ zone }) => zone), ...unreadZones])];
 }
 
-/** @internal Lists the zones on which the state of a tenant by tag depends. A port with an unknown tag may be its own. */
-export function listTagZones(deployment: DeploymentState, tenant: TagTenant): string[] {
-  const unknown = listTenantPorts(deployment, { ...tenant, tag: null }).filter((port) => !port.routerPort);
-  return [...new Set([...listTenantPorts(deployment, tenant), ...unknown].map(({ zone }) => zone))];
+/** @internal Lists the zones on which the state of a tenant of a shared transit depends. An unread port may be its own. */
+export function listShareZones(deployment: DeploymentState, share: Omit<TenantShare, "tag">): string[] {
+  const ports = [...listTenantPorts(deployment, share), ...listUnknownPorts(deployment)(share.transit)];
+  return [...new Set(ports.map(({ zone }) => zone))];
 }
 
-/** Lists the tenants of a switch that have a port or a fault, sorted by name. */
-function listShownTags(deployment: DeploymentState, name: string, faulty: readonly TagTenant[]): TagTenant[] {
-  const all = [...listTagTenants(deployment, name), ...faulty.filter(({ transit }) => transit === name)];
-  return [...new Map(all.map((tenant) => [tenant.tag, tenant])).values()].sort((left, right) =>
-    compareNatural(formatTenant(left), formatTenant(right)),
-  );
+const listUnknownPorts = memoizeByIdentity((deployment: DeploymentState) => {
+  const byTransit = new Map<string, SharedPort[]>();
+  return (transit: string) =>
+    getOrCreate(byTransit, transit, () =>
+      (findSharedTransit(deployment, transit)?.ports ?? []).filter(
+        ({ routerPort, tag }) => !routerPort && tag === null,
+      ),
+    );
+});
+
+/** Lists the tenants of a shared transit that have a port or a fault, and no private transit that names them. */
+function listShownShares(
+  deployment: DeploymentState,
+  name: string,
+  faulty: readonly TenantShare[],
+): TenantShare[] {
+  const all = [...listTenantShares(deployment, name), ...faulty.filter(({ transit }) => transit === name)];
+  return selectDistinct(all, ({ tenantName }) => tenantName)
+    .filter(
+      (share) => !listTenantPorts(deployment, share)[0]?.tenant.privateTransits.includes(share.tenantName),
+    )
+    .sort((left, right) => compareNatural(left.tenantName, right.tenantName));
 }
 
 /** Lists the transit datapaths of a domain, or its first router if it has none. */
-export function listTenants(domain: RoutingDomain): Pick<TenantStatus, "kind" | "name">[] {
+export function listDomainStates(domain: RoutingDomain): Pick<TenantStatus, "kind" | "name">[] {
   const { transitSwitches, transitRouters, routers } = domain;
   if (!hasTransit(domain))
     return routers

@@ -74,6 +74,7 @@ const TENANT_NOUNS = {
   "transit-switch": ["transit switch", "transit switches"],
   "transit-router": ["transit router", "transit routers"],
   "route-tag": ["tagged tenant", "tagged tenants"],
+  "hub-tenant": ["hub tenant", "hub tenants"],
   router: ["detached router", "detached routers"],
 } as const;
 

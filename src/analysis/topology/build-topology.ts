@@ -125,7 +125,9 @@ function deriveSelectedStatus(
   return {
     ...status,
     zones: status.zones.filter(({ zone }) => hasZone(zone)),
-    transits: transits.filter(({ name, transit, tag }) => hasTenant(transit ?? name, tag)),
+    transits: transits.filter(({ name, transit }) =>
+      transit === undefined ? hasTenant(name) : hasTenant(transit, name),
+    ),
     unavailable: status.unavailable.filter(({ zone }) => zone === null || hasZone(zone)),
   };
 }

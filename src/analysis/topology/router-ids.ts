@@ -1,7 +1,8 @@
 /** Distinguishes the routers of a zone that have the same name. */
+
 import type { ZoneView } from "#core/model/index";
 import type { LogicalRouter } from "#core/schema/nb";
-import { listNearestTransits } from "#deployment/domains/tenant-transits";
+import { listNearestTransits } from "#deployment/domains/local-parts";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { PathNetwork } from "../paths/paths.ts";
 import { getEdgeNetworks } from "../routing/edge-networks.ts";

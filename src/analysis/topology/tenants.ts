@@ -1,8 +1,8 @@
 import { joinKey } from "#core/model/index";
 import { groupByKeys, selectDistinct } from "#core/util/group-by";
 import { compareNatural } from "#core/util/natural-order";
-import type { TenantPort } from "#deployment/domains/tag-tenants";
-import { listTenantPorts } from "#deployment/domains/tag-tenants";
+import type { TenantPort } from "#deployment/domains/tenants";
+import { listTenantPorts } from "#deployment/domains/tenants";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { PathGroup, PathNetwork } from "../paths/paths.ts";
 import type { PathCounts } from "../paths/summary.ts";
@@ -37,9 +37,9 @@ export function buildTenants(
   const sorted = status.transits.toSorted((left, right) => compareNatural(left.name, right.name));
   const tagsBySwitch = groupByKeys(sorted, ({ transit }) => [transit]);
   return sorted.map((tenant) => {
-    const { kind, name, transit = name, tag } = tenant;
+    const { kind, name, transit = name } = tenant;
     const tags = kind === "transit-switch" ? tagsBySwitch.get(name) : undefined;
-    const ports = tag === undefined ? undefined : listTenantPorts(deployment, { transit, tag });
+    const ports = transit === name ? undefined : listTenantPorts(deployment, { transit, tenantName: name });
     const own = ports ? selectPathsOf(ports) : (pathsByTransit.get(transit) ?? []);
     return {
       kind: kind === "transit-router" ? "router" : "switch",

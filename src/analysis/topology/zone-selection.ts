@@ -1,8 +1,9 @@
 /** Restricts the results of an analysis to the tenants that have a port in some zones. */
 
-import type { TagTenant } from "#deployment/domains/tag-tenants";
-import { findTagTenants, formatTenant, listRelatedTenants } from "#deployment/domains/tag-tenants";
 import { listRouterTenants } from "#deployment/domains/tenant-domains";
+import { listPartnerTenants } from "#deployment/domains/tenant-intent";
+import type { TenantShare } from "#deployment/domains/tenants";
+import { findTransitTenants } from "#deployment/domains/tenants";
 import { resolveRegisteredPort } from "#deployment/ports/resolved-ports";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { DoctorReport } from "../doctor/index.ts";
@@ -17,8 +18,8 @@ export interface SelectedResults {
   readonly report: DoctorReport;
   readonly paths: readonly PathGroup[];
   hasZone(name: string): boolean;
-  /** @param tag a tenant by tag of the transit switch or transit router; without it, any of its tenants */
-  hasTenant(transit: string, tag?: string | null): boolean;
+  /** @param name the name of a tenant of a shared transit; without it, any of its tenants */
+  hasTenant(transit: string, name?: string): boolean;
   /** @param port null for a router without a port on the transit switch */
   hasPort(transit: string, port: string | null): boolean;
 }
@@ -44,24 +45,25 @@ export function selectZoneResults(
     ...ports.flatMap(({ transit, zone }) => (isSelected(zone) ? transit : [])),
     ...ownFindings.flatMap((own) => own.transits),
   ]);
-  const ownTagged = [...transits]
-    .flatMap((transit) => [...(findTagTenants(deployment, transit)?.ports.values() ?? [])])
+  const sharedPorts = [...transits]
+    .flatMap((transit) => [...(findTransitTenants(deployment, transit)?.ports.values() ?? [])])
     .filter(({ zone }) => isSelected(zone));
-  const tagged = new Set(
+  const partners = sharedPorts.flatMap(({ tenant }) => listPartnerTenants(deployment, tenant));
+  const tenantNames = new Set(
     [
-      ...ownTagged.flatMap((port) => [port, ...listRelatedTenants(deployment, port)]),
+      ...[...new Set(partners)].flatMap((tenant) => tenant.ports),
       ...ownFindings.flatMap(({ tenants }) => tenants),
-    ].map(formatTenant),
+    ].map(({ tenantName }) => tenantName),
   );
-  const hasTenant = (transit: string, tag?: string | null) =>
-    transits.has(transit) && (tag === undefined || tagged.has(formatTenant({ transit, tag })));
+  const hasTenant = (transit: string, name?: string) =>
+    transits.has(transit) && (name === undefined || tenantNames.has(name));
   const hasPort = (transit: string, port: string | null) =>
-    hasTenant(transit, findTagTenants(deployment, transit)?.ports.get(port ?? "")?.tag);
-  /** Checks whether a row or a router is shown, given its tenants by tag. */
-  const isShown = (names: readonly string[], tenants: readonly TagTenant[]) =>
+    hasTenant(transit, findTransitTenants(deployment, transit)?.ports.get(port ?? "")?.tenantName);
+  /** Checks whether a row or a router is shown, given its tenants on shared transits. */
+  const isShown = (names: readonly string[], tenants: readonly TenantShare[]) =>
     names.some((name) => {
       const own = tenants.filter(({ transit }) => transit === name);
-      return own.length === 0 ? hasTenant(name) : own.some(({ tag }) => hasTenant(name, tag));
+      return own.length === 0 ? hasTenant(name) : own.some(({ tenantName }) => hasTenant(name, tenantName));
     });
 
   const paths = allPaths.filter((group) =>
@@ -83,7 +85,7 @@ export function selectZoneResults(
     })
     .map(({ finding }) => finding);
   const skipped = report.skipped.filter(
-    ({ zone, transit, tag }) => hasZone(zone) && (transit === undefined || hasTenant(transit, tag)),
+    ({ zone, transit, tenant }) => hasZone(zone) && (transit === undefined || hasTenant(transit, tenant)),
   );
   const counts = report.paths && countByVerdict(paths);
   return { report: { ...report, findings, skipped, paths: counts }, paths, hasZone, hasTenant, hasPort };

@@ -28,8 +28,8 @@ import {
 } from "#deployment/domains/peer-networks";
 import type { RoutingDomain } from "#deployment/domains/routing-domains";
 import { listRowDomains } from "#deployment/domains/row-domains";
-import { findTagTenants, isForeignRoute } from "#deployment/domains/tag-tenants";
-import { listRowTenantDomains } from "#deployment/domains/tenant-domains";
+import { isForeignRoute, listRowTenantDomains } from "#deployment/domains/tenant-domains";
+import { findTransitTenants } from "#deployment/domains/tenants";
 import { listUnpublishedChanges } from "#deployment/gateways/port-copies";
 import { listPortFaults } from "#deployment/ports/port-faults";
 import { findConnectedRouter, findPortOwner } from "#deployment/ports/resolved-ports";
@@ -162,7 +162,7 @@ function selectByAdvertisement(
   const onLink = findPort(formatAddress(packet.destination), zone.row?._uuid);
   if (onLink !== undefined) return [onLink];
   // The peer's tag rules are not visible. Where tags define tenants, they are assumed to mirror the readable ones.
-  const tenants = findTagTenants(deployment, transit);
+  const tenants = findTransitTenants(deployment, transit);
   const from = tenants?.ports.get(sender);
   const isLearned = (route: Route) =>
     from?.router === undefined ||

@@ -34,3 +34,16 @@ export function selectDistinct<T>(
   }
   return [...selected.values()];
 }
+
+/** Groups the items that share a key, directly or through other items. An item without a key is omitted. */
+export function groupLinked<T, K>(items: readonly T[], getKeys: (item: T) => readonly K[]): T[][] {
+  const groups = new Map<K, { items: T[]; keys: Set<K> }>();
+  for (const item of items) {
+    const own = getKeys(item);
+    const related = [...new Set(own.flatMap((key) => groups.get(key) ?? []))];
+    const keys = new Set([...related.flatMap((relatedGroup) => [...relatedGroup.keys]), ...own]);
+    const group = { items: [...related.flatMap((relatedGroup) => relatedGroup.items), item], keys };
+    for (const key of keys) groups.set(key, group);
+  }
+  return Array.from(new Set(groups.values()), (group) => group.items);
+}

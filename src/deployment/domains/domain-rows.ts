@@ -2,28 +2,23 @@
  * Selects the routers and IC-SB routes of routing domains. Tenants use the same addresses, so every comparison of
  * prefixes or addresses across routers takes its rows from a `DomainRows`, and never from a whole table.
  */
-import type { RowRef, ZoneView } from "#core/model/index";
+
+import type { RowRef } from "#core/model/index";
 import { findIcRoutesOnSwitch, memoizeByIdentity } from "#core/model/index";
 import type { Route } from "#core/schema/ic-sb";
-import type { LogicalRouter } from "#core/schema/nb";
 import { getOrCreate } from "#core/util/maps";
 import type { DeploymentState } from "../state/deployment-state.ts";
+import type { ZoneRouter } from "./local-parts.ts";
 import type { RoutingDomain } from "./routing-domains.ts";
-import { findRoutingDomain, listRoutingDomains } from "./routing-domains.ts";
-import { findRouteTenant, findTagTenants, listTenantRoutes } from "./tag-tenants.ts";
+import { findRoutingDomain, hasTransit, listRoutingDomains } from "./routing-domains.ts";
 import {
   findTenantDomain,
   includesTenant,
   listRowTenantDomains,
   listTenantDomains,
 } from "./tenant-domains.ts";
-
-/** A router of a zone that was read, or that zone's copy of a transit router. */
-export interface ZoneRouter {
-  readonly zone: string;
-  readonly view: ZoneView;
-  readonly router: LogicalRouter;
-}
+import { listTenantRoutes } from "./tenant-routes.ts";
+import { findRouteTenant } from "./tenants.ts";
 
 /** The rows of some routing domains. The cost of each method depends only on the size of these domains. */
 export interface DomainRows {
@@ -59,11 +54,6 @@ export function listRouterDomains(deployment: DeploymentState, zone: string, nam
   return routers.flatMap(
     ({ _uuid: uuid }) => findTenantDomain(deployment, { kind: "router", zone, uuid }) ?? [],
   );
-}
-
-/** Checks whether a domain has a transit switch or a transit router. */
-export function hasTransit({ transitSwitches, transitRouters }: RoutingDomain): boolean {
-  return transitSwitches.length + transitRouters.length > 0;
 }
 
 /** Lists the rows of each tenant domain that has a transit switch or a transit router. */
@@ -117,10 +107,10 @@ function listSwitchRoutes(
   domain: RoutingDomain,
   transit: string,
 ): readonly Route[] {
-  const tags = domain.tenants?.get(transit);
-  return tags === undefined || findTagTenants(deployment, transit) === null
+  const names = domain.tenants?.get(transit);
+  return names === undefined
     ? deployment.ic.icSbIndexes.routeBySwitch.find(transit)
-    : listTenantRoutes(deployment, transit, tags);
+    : listTenantRoutes(deployment, transit, names);
 }
 
 function includesRoute(deployment: DeploymentState, domain: RoutingDomain, route: Route): boolean {

@@ -5,7 +5,7 @@ import type { Chassis, PortBinding } from "#core/schema/sb";
 import { summarizeNames } from "#core/util/summarize-names";
 import type { DeploymentState, ZoneState } from "../state/deployment-state.ts";
 import { isLoaded } from "../state/deployment-state.ts";
-import { hasTransit } from "./domain-rows.ts";
+import { hasTransit } from "./routing-domains.ts";
 import { listRowDomains } from "./row-domains.ts";
 
 /** The state of ovn-controller on a late hypervisor. */

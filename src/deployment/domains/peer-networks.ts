@@ -21,8 +21,8 @@ import type { DeploymentState } from "../state/deployment-state.ts";
 import { isPeer } from "../state/deployment-state.ts";
 import { getDomainRows } from "./domain-rows.ts";
 import type { RoutingDomain } from "./routing-domains.ts";
-import type { TenantPort } from "./tag-tenants.ts";
-import { findTagTenants } from "./tag-tenants.ts";
+import type { TenantPort } from "./tenants.ts";
+import { findTransitTenants } from "./tenants.ts";
 
 /** A network behind some transit ports of a peer. */
 export interface PeerNetwork {
@@ -32,7 +32,7 @@ export interface PeerNetwork {
   /** The origin of the peer's route in IC-SB; null for an aggregate, or if the network is not advertised. */
   readonly origin: Route["origin"] | null;
   readonly ports: readonly PortBinding[];
-  /** Set if tags define tenants on the switch. Each tenant has its own network with this prefix. */
+  /** Set if the switch is shared. Each tenant has its own network with this prefix. */
   readonly tenant: TenantPort | undefined;
 }
 
@@ -46,8 +46,8 @@ export function listPeerNetworks(deployment: DeploymentState, domain: RoutingDom
     const zone = owner === undefined ? undefined : findZoneByUuid(deployment, owner);
     if (zone === undefined || !isPeer(zone) || isOfReadableRouter(deployment, port)) return;
     const key = networkKey(prefix);
-    const tenant = port && findTagTenants(deployment, port.transit_switch)?.ports.get(port.logical_port);
-    const id = joinKey(zone.name, key, tenant?.tag ?? "");
+    const tenant = port && findTransitTenants(deployment, port.transit_switch)?.ports.get(port.logical_port);
+    const id = joinKey(zone.name, key, tenant?.tenantName ?? "");
     const known = found.get(id) ?? { zone: zone.name, key, origin, ports: [], tenant };
     const isNew = port !== undefined && !known.ports.includes(port);
     found.set(id, isNew ? { ...known, ports: [...known.ports, port] } : known);

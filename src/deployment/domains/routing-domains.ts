@@ -51,8 +51,20 @@ export interface RoutingDomain {
    * any case, but it is unknown whether two incomplete domains are separate.
    */
   readonly complete: boolean;
-  /** @internal Set for a tenant domain: the included tenants of each switch on which tags define tenants. */
-  readonly tenants?: ReadonlyMap<string, ReadonlySet<string | null>>;
+  /** @internal Set for a union of tenants: the `TenantShare.tenantName` of each included tenant, by shared transit. */
+  readonly tenants?: ReadonlyMap<string, ReadonlySet<string>>;
+}
+
+/** Checks whether a domain has a transit switch or a transit router. */
+export function hasTransit({ transitSwitches, transitRouters }: RoutingDomain): boolean {
+  return transitSwitches.length + transitRouters.length > 0;
+}
+
+/** Lists the transit switches of a domain, and then its transit routers. */
+export function listTransits(
+  domain: Pick<RoutingDomain, "transitSwitches" | "transitRouters"> | null,
+): string[] {
+  return domain === null ? [] : [...domain.transitSwitches, ...domain.transitRouters];
 }
 
 /** The links of a deployment, and the domain of each node that has been visited. */
@@ -174,7 +186,8 @@ function describeDomain(
   };
 }
 
-function compareDatapaths(a: DomainDatapath, b: DomainDatapath): number {
+/** Orders routers or switches by zone and name. */
+export function compareDatapaths(a: DomainDatapath, b: DomainDatapath): number {
   return (
     compareNatural(a.zone, b.zone) ||
     compareNatural(a.name ?? "", b.name ?? "") ||

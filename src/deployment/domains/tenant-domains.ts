@@ -1,131 +1,136 @@
 /**
- * Narrows a routing domain to the routers and routes that one router sees, if route tags define tenants in it.
- * Prefixes and addresses are comparable only within such a tenant domain. `tag-tenants.ts` defines the tenants.
+ * Narrows a routing domain to the routers and routes that one tenant sees. Prefixes and addresses are comparable only
+ * within such a tenant domain. `tenants.ts` defines the tenants.
  */
+
 import type { RowRef } from "#core/model/index";
 import { memoizeByIdentity, routerRef } from "#core/model/index";
 import { findAdvertisingPort } from "#core/model/routing/next-hops";
+import type { Route } from "#core/schema/ic-sb";
 import { groupByKeys } from "#core/util/group-by";
 import { getOrCreate } from "#core/util/maps";
 import { compareNatural } from "#core/util/natural-order";
 import type { DeploymentState } from "../state/deployment-state.ts";
 import type { RoutingDomain, RoutingDomainMember } from "./routing-domains.ts";
-import { divideRoutingDomains, findRoutingDomain } from "./routing-domains.ts";
+import { compareDatapaths, findRoutingDomain, listTransits } from "./routing-domains.ts";
 import { listRowDomains, listRowMembers } from "./row-domains.ts";
-import type { TagTenant, TenantPort } from "./tag-tenants.ts";
-import { findTagTenants, formatTenant, listRelatedTenants, listTenantPorts } from "./tag-tenants.ts";
+import { divideAtSharedTransits } from "./shared-transits.ts";
+import { listPartnerTenants } from "./tenant-intent.ts";
+import { listAdmittedPorts } from "./tenant-routes.ts";
+import type { Tenant, TenantPort, TenantShare } from "./tenants.ts";
+import { findRouteTenant, findTenant, findTransitTenants, listDomainTenants } from "./tenants.ts";
 
-const getCache = memoizeByIdentity((deployment: DeploymentState) => ({
-  /**
-   * Finds the routers and switches that a member reaches without crossing a transit switch on which tags
-   * define tenants.
-   */
-  findPart: divideRoutingDomains(deployment, (name) => findTagTenants(deployment, name) !== null),
+const getCache = memoizeByIdentity((_: DeploymentState) => ({
   portsByPart: new Map<RoutingDomain, TenantPort[]>(),
-  domainByPart: new Map<RoutingDomain, RoutingDomain | null>(),
+  domainByTenant: new Map<Tenant, RoutingDomain>(),
   domainByTenants: new Map<string, RoutingDomain>(),
+  ids: new Map<Tenant, number>(),
 }));
 
-/** Lists the ports of a domain's routers on the switches that have tenants by tag. */
+/** Lists the ports of a domain's routers on shared transits. */
 export function listDomainTenantPorts(deployment: DeploymentState, domain: RoutingDomain): TenantPort[] {
-  return domain.transitSwitches.flatMap((name) => {
-    const ports = findTagTenants(deployment, name)?.portsByRouter;
+  return listTransits(domain).flatMap((name) => {
+    const ports = findTransitTenants(deployment, name)?.portsByRouter;
     return ports === undefined ? [] : domain.routers.flatMap(({ uuid }) => ports.get(uuid) ?? []);
   });
 }
 
 /**
- * Lists the ports through which a member reaches the transit switches on which tags define tenants. The ports
- * can belong to other routers on the path. The list is empty if the member is itself such a switch.
+ * Lists the ports through which a member reaches the shared transits. The ports can belong to other routers on the
+ * path. The list is empty if the member is itself a shared transit.
  */
 export function listMemberTenantPorts(
   deployment: DeploymentState,
   member: RoutingDomainMember,
 ): TenantPort[] {
-  if (!hasTagTenants(deployment, findRoutingDomain(deployment, member))) return [];
-  const { findPart, portsByPart } = getCache(deployment);
-  const part = findPart(member);
+  if (!findTenant(deployment, member)?.ports.length) return [];
+  const part = divideAtSharedTransits(deployment)(member);
+  const { portsByPart } = getCache(deployment);
   return part === null ? [] : getOrCreate(portsByPart, part, () => listDomainTenantPorts(deployment, part));
 }
 
-/** Checks whether tags define tenants on any switch of a domain. */
-export function hasTagTenants(deployment: DeploymentState, domain: RoutingDomain | null): boolean {
-  return domain?.transitSwitches.some((name) => findTagTenants(deployment, name) !== null) === true;
-}
-
-/**
- * Like `findRoutingDomain`, but omits the tenants with which the member exchanges no routes. Members with the same
- * tenants get the same object.
- */
+/** Like `findRoutingDomain`, but returns `getTenantDomain` for the member of a tenant. */
 export function findTenantDomain(
   deployment: DeploymentState,
   member: RoutingDomainMember,
 ): RoutingDomain | null {
-  const ports = listMemberTenantPorts(deployment, member);
-  const { findPart, domainByPart } = getCache(deployment);
-  const part = ports.length === 0 ? null : findPart(member);
-  if (part === null) return findRoutingDomain(deployment, member);
-  return getOrCreate(domainByPart, part, () => uniteRelatedTenants(deployment, ports));
+  const tenant = findTenant(deployment, member);
+  return tenant === null ? findRoutingDomain(deployment, member) : getTenantDomain(deployment, tenant);
 }
 
-/** Returns the tenant domain of a port's router. */
-export function findPortDomain(deployment: DeploymentState, port: TenantPort): RoutingDomain {
-  const { zone, router: uuid } = port;
-  const domain = uuid === undefined ? null : findTenantDomain(deployment, { kind: "router", zone, uuid });
-  return domain ?? uniteRelatedTenants(deployment, [port]);
-}
-
-function uniteRelatedTenants(deployment: DeploymentState, ports: readonly TenantPort[]): RoutingDomain {
-  return uniteTenants(
-    deployment,
-    ports.flatMap((port) => listRelatedTenants(deployment, port)),
-  );
+/**
+ * Returns a tenant with those that it is meant to reach, and those whose routes it learns anyway. Equal sets of
+ * tenants get the same object.
+ */
+export function getTenantDomain(deployment: DeploymentState, tenant: Tenant): RoutingDomain {
+  if (tenant.ports.length === 0) return tenant.domain;
+  return getOrCreate(getCache(deployment).domainByTenant, tenant, () => {
+    const admitted = tenant.ports.flatMap((port) => [...listAdmittedPorts(deployment, port)]);
+    return uniteTenants(deployment, [
+      ...listPartnerTenants(deployment, tenant),
+      ...admitted.map((port) => port.tenant),
+    ]);
+  });
 }
 
 /** Lists the distinct tenant domains of a routing domain. They overlap where tenants exchange routes. */
 export function listTenantDomains(deployment: DeploymentState, domain: RoutingDomain): RoutingDomain[] {
-  if (!hasTagTenants(deployment, domain)) return [domain];
-  const domains = domain.routers.flatMap(
-    ({ zone, uuid }) => findTenantDomain(deployment, { kind: "router", zone, uuid }) ?? [],
-  );
-  return [...new Set(domains)];
+  const domains = listDomainTenants(deployment, domain).map((tenant) => getTenantDomain(deployment, tenant));
+  return domains.length === 0 ? [domain] : [...new Set(domains)];
 }
 
-/** Returns the domain that consists of some tenants of one routing domain, with everything behind their ports. */
-export function uniteTenants(deployment: DeploymentState, tenants: readonly TagTenant[]): RoutingDomain {
-  const { findPart, domainByTenants } = getCache(deployment);
-  const distinct = new Map(tenants.map((tenant) => [formatTenant(tenant), tenant]));
-  return getOrCreate(domainByTenants, JSON.stringify([...distinct.keys()].sort()), () => {
-    const ports = [...distinct.values()].flatMap((tenant) => listTenantPorts(deployment, tenant));
-    const parts = new Set(
-      ports.flatMap(({ zone, router: uuid }) => (uuid && findPart({ kind: "router", zone, uuid })) || []),
-    );
-    const unite = <T>(select: (part: RoutingDomain) => readonly T[]) => [...parts].flatMap(select);
+/** Returns the domain that consists of some tenants. Equal sets of tenants get the same object. */
+export function uniteTenants(deployment: DeploymentState, tenants: readonly Tenant[]): RoutingDomain {
+  const { domainByTenants, ids } = getCache(deployment);
+  const distinct = [...new Set(tenants)];
+  const key = distinct.map((tenant) => getOrCreate(ids, tenant, () => ids.size)).sort((a, b) => a - b);
+  return getOrCreate(domainByTenants, key.join(), () => {
+    const parts = distinct.flatMap((tenant) => tenant.parts);
+    const ports = distinct.flatMap((tenant) => tenant.ports);
+    const unite = <T>(select: (part: RoutingDomain) => readonly T[]) => parts.flatMap(select);
     const sortNames = (names: readonly string[]) => [...new Set(names)].sort(compareNatural);
-    const byTransit = groupByKeys(distinct.values(), ({ transit }) => [transit]);
-    const untagged = unite((part) => part.transitSwitches).filter(
-      (name) => !findTagTenants(deployment, name),
-    );
+    const byTransit = groupByKeys(ports, ({ transit }) => [transit]);
+    // A port whose router is unknown belongs to no part.
+    const unplaced = ports.filter(({ router }) => router === undefined);
     return {
-      routers: unite((part) => part.routers),
-      switches: unite((part) => part.switches),
-      transitSwitches: sortNames([...byTransit.keys(), ...untagged]),
+      routers: unite((part) => part.routers).sort(compareDatapaths),
+      switches: unite((part) => part.switches).sort(compareDatapaths),
+      transitSwitches: sortNames([
+        ...unite((part) => part.transitSwitches),
+        ...unplaced.map(({ transit }) => transit),
+      ]),
       transitRouters: sortNames(unite((part) => part.transitRouters)),
-      unreadZones: sortNames(unite((part) => part.unreadZones)),
-      complete: [...parts].every((part) => part.complete),
-      tenants: new Map([...byTransit].map(([name, own]) => [name, new Set(own.map((tenant) => tenant.tag))])),
+      unreadZones: sortNames([...unite((part) => part.unreadZones), ...unplaced.map(({ zone }) => zone)]),
+      complete: unplaced.length === 0 && parts.every((part) => part.complete),
+      tenants: new Map(
+        [...byTransit].map(([name, own]) => [name, new Set(own.map((port) => port.tenantName))]),
+      ),
     };
   });
 }
 
-/** Checks whether a domain includes a tenant of one of its switches. */
-export function includesTenant({ tenants }: RoutingDomain, { transit, tag }: TagTenant): boolean {
-  return tenants?.get(transit)?.has(tag) ?? true;
+/** Checks whether a domain includes a tenant of one of its shared transits. */
+export function includesTenant(
+  { tenants }: RoutingDomain,
+  { transit, tenantName }: Omit<TenantShare, "tag">,
+): boolean {
+  return tenants?.get(transit)?.has(tenantName) ?? true;
+}
+
+/** Checks whether an IC-SB route belongs to a tenant outside the tenant domain of a router. */
+export function isForeignRoute(deployment: DeploymentState, router: string, route: Route): boolean {
+  const owner = findRouteTenant(deployment, route);
+  const [port] = (owner && findTransitTenants(deployment, owner.transit)?.portsByRouter.get(router)) ?? [];
+  return (
+    owner !== null && port !== undefined && !includesTenant(getTenantDomain(deployment, port.tenant), owner)
+  );
 }
 
 /** Like `listRowDomains`, for tenant domains. */
 export function listRowTenantDomains(deployment: DeploymentState, row: RowRef): RoutingDomain[] {
-  const domains = listRowTenantPorts(deployment, row).map((port) => findPortDomain(deployment, port));
+  const domains = listRowTenantPorts(deployment, row).map(({ tenant }) =>
+    getTenantDomain(deployment, tenant),
+  );
   return domains.length > 0 ? [...new Set(domains)] : listRowDomains(deployment, row);
 }
 
@@ -140,7 +145,7 @@ export function listRowTenantDomains(deployment: DeploymentState, row: RowRef): 
 export function listRowTenantPorts(deployment: DeploymentState, row: RowRef): TenantPort[] {
   return listRowMembers(deployment, row).flatMap((member) => {
     if (member.kind !== "router") {
-      const ports = findTagTenants(deployment, member.name)?.ports;
+      const ports = findTransitTenants(deployment, member.name)?.ports;
       if (ports === undefined) return listMemberTenantPorts(deployment, member);
       return ports.get(findRowPortName(deployment, row) ?? "") ?? [];
     }
@@ -161,7 +166,7 @@ export function findRowPortName({ ic }: DeploymentState, { table, uuid, name }: 
 }
 
 /** Lists the tenants that the routers with a name have. The list is empty if the zone was not read. */
-export function listRouterTenants(deployment: DeploymentState, zone: string, name: string): TagTenant[] {
+export function listRouterTenants(deployment: DeploymentState, zone: string, name: string): TenantPort[] {
   const routers = deployment.loadedZones.get(zone)?.view.nb.Logical_Router.index("name").find(name) ?? [];
   return routers.flatMap((router) => listRowTenantPorts(deployment, routerRef(router)));
 }

@@ -9,9 +9,8 @@ import type { PortFault } from "#core/model/routing/router-link-faults";
 import { PORT_ROUTER_KEY } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import { groupByKeys } from "#core/util/group-by";
-import { formatTenant } from "../domains/tag-tenants.ts";
+import { listNearestTransits } from "../domains/local-parts.ts";
 import { listRowTenantPorts } from "../domains/tenant-domains.ts";
-import { listNearestTransits } from "../domains/tenant-transits.ts";
 import { listPortFaults } from "../ports/port-faults.ts";
 import type { ResolvedTransitPort } from "../ports/resolved-ports.ts";
 import {
@@ -196,7 +195,7 @@ function findUnusableGateways(
   const getTenant = ({ router }: GatewayPort) =>
     [
       ...listNearestTransits(deployment, { kind: "router", zone: name, uuid: router._uuid }),
-      ...listRowTenantPorts(deployment, routerRef(router)).map(formatTenant),
+      ...listRowTenantPorts(deployment, routerRef(router)).map(({ tenantName }) => tenantName),
     ].join();
   return [...groupByKeys(ports, ({ gateways }) => gateways)].flatMap(([chassis, own]) => {
     const id = findUnusableGatewayFault(zone, chassis);

@@ -8,11 +8,12 @@ import { is, requireArguments } from "#core/util/arguments";
 import { createUnknownNameError } from "#core/util/known-names";
 import { toPrintable } from "#core/util/printable";
 import { ProblemError } from "#core/util/problem";
-import type { ZoneRouter } from "../domains/domain-rows.ts";
-import { getDomainRows, hasTransit } from "../domains/domain-rows.ts";
+import { getDomainRows } from "../domains/domain-rows.ts";
+import type { ZoneRouter } from "../domains/local-parts.ts";
 import type { RoutingDomain, RoutingDomainMember } from "../domains/routing-domains.ts";
-import { findRoutingDomain, listRoutingDomains } from "../domains/routing-domains.ts";
-import { listMemberTenantPorts, uniteTenants } from "../domains/tenant-domains.ts";
+import { findRoutingDomain, hasTransit, listRoutingDomains } from "../domains/routing-domains.ts";
+import { uniteTenants } from "../domains/tenant-domains.ts";
+import { findTenant } from "../domains/tenants.ts";
 import { expandTransitName, listNamedTransits } from "../names/transit-names.ts";
 import type { DomainSelector } from "../state/deployment-scope.ts";
 import { DOMAIN_SELECTOR, uniteSelectors } from "../state/deployment-scope.ts";
@@ -63,8 +64,7 @@ export function restrictToDomains(deployment: DeploymentState, selector: DomainS
  * Lists the routing domains that contain the selected switches and routers. The result differs from
  * `selectDomains` in two ways:
  * - It omits the domains that are related only through a fault, such as a duplicate tunnel key.
- * - If route tags define tenants on a selected router's transit switch, only that router's tenants are
- *   included.
+ * - It ends at the shared transits of a selected tenant.
  *
  * @throws ProblemError if a switch or router is unknown
  */
@@ -72,8 +72,10 @@ export function listSelectedDomains(deployment: DeploymentState, selector: Domai
   requireKnownDomains(deployment, selector);
   const members = listSelectedMembers(deployment, selector);
   const domains = members.flatMap((member) => {
-    const ports = listMemberTenantPorts(deployment, member);
-    return ports.length > 0 ? uniteTenants(deployment, ports) : (findRoutingDomain(deployment, member) ?? []);
+    const tenant = findTenant(deployment, member);
+    return tenant?.ports.length
+      ? uniteTenants(deployment, [tenant])
+      : (findRoutingDomain(deployment, member) ?? []);
   });
   return [...new Set(domains)];
 }

@@ -1,25 +1,26 @@
 /**
- * Decides which tenants of a switch with route tags a selector excludes. A state contains all of them, because they
+ * Decides which tenants of a shared transit a selector excludes. A state contains all of them, because they
  * share the switch's addresses and keys, so the results are filtered instead of the rows.
  */
+
 import { joinKey } from "#core/model/index";
 import type { Route } from "#core/schema/ic-sb";
 import { getOrCreate } from "#core/util/maps";
-import type { DomainDatapath, RoutingDomain } from "../domains/routing-domains.ts";
-import { findRoutingDomain } from "../domains/routing-domains.ts";
-import type { TagTenant } from "../domains/tag-tenants.ts";
-import { findRouteTenant, findTagTenants } from "../domains/tag-tenants.ts";
-import { findTenantDomain, includesTenant } from "../domains/tenant-domains.ts";
-import { listTransits } from "../domains/tenant-transits.ts";
+import type { DomainDatapath, RoutingDomain, RoutingDomainMember } from "../domains/routing-domains.ts";
+import { findRoutingDomain, listTransits } from "../domains/routing-domains.ts";
+import { includesTenant, uniteTenants } from "../domains/tenant-domains.ts";
+import { listPartnerTenants } from "../domains/tenant-intent.ts";
+import type { TenantShare } from "../domains/tenants.ts";
+import { findRouteTenant, findTenant, findTransitTenants } from "../domains/tenants.ts";
 import { resolveRegisteredPort } from "../ports/resolved-ports.ts";
 import type { DomainSelector } from "../state/deployment-scope.ts";
 import type { DeploymentState } from "../state/deployment-state.ts";
 import { listSelectedMembers } from "./select-domains.ts";
 
-/** The tenants of the selected routers, and the tenants with which these routers exchange routes. */
+/** The tenants of the selected routers, and the tenants that they are meant to reach. */
 export interface TenantSelection {
   readonly domains: readonly RoutingDomain[];
-  excludesTenant(tenant: TagTenant): boolean;
+  excludesTenant(tenant: Omit<TenantShare, "tag">): boolean;
   /** Checks whether only other tenants use a transit switch or transit router. */
   excludesTransit(name: string): boolean;
   excludesRoute(route: Route): boolean;
@@ -44,14 +45,21 @@ export function getTenantSelection(deployment: DeploymentState): TenantSelection
 
 const selections = new WeakMap<DeploymentState, TenantSelection | null>();
 
+function findSelectedDomain(deployment: DeploymentState, member: RoutingDomainMember): RoutingDomain | null {
+  const tenant = findTenant(deployment, member);
+  return tenant?.ports.length
+    ? uniteTenants(deployment, listPartnerTenants(deployment, tenant))
+    : findRoutingDomain(deployment, member);
+}
+
 function selectTenants(deployment: DeploymentState, selector: DomainSelector): TenantSelection | null {
   const members = listSelectedMembers(deployment, selector);
-  const domains = [...new Set(members.flatMap((member) => findTenantDomain(deployment, member) ?? []))];
+  const domains = [...new Set(members.flatMap((member) => findSelectedDomain(deployment, member) ?? []))];
   if (domains.every(({ tenants }) => tenants === undefined)) return null;
   const whole = [...new Set(members.flatMap((member) => findRoutingDomain(deployment, member) ?? []))];
-  const excludesTenant = (tenant: TagTenant) =>
+  const excludesTenant = (tenant: Omit<TenantShare, "tag">) =>
     !domains.some(
-      (domain) => domain.transitSwitches.includes(tenant.transit) && includesTenant(domain, tenant),
+      (domain) => listTransits(domain).includes(tenant.transit) && includesTenant(domain, tenant),
     );
   const getKey = ({ zone, name, uuid }: DomainDatapath) => joinKey(zone, name ?? uuid);
   const routers = new Set(whole.flatMap((domain) => domain.routers.map(getKey)));
@@ -59,8 +67,8 @@ function selectTenants(deployment: DeploymentState, selector: DomainSelector): T
   const transits = new Set(whole.flatMap(listTransits));
   for (const name of domains.flatMap(listTransits)) transits.delete(name);
   const sharedPorts = whole
-    .flatMap(({ transitSwitches }) => transitSwitches)
-    .flatMap((name) => [...(findTagTenants(deployment, name)?.ports.values() ?? [])])
+    .flatMap(listTransits)
+    .flatMap((name) => [...(findTransitTenants(deployment, name)?.ports.values() ?? [])])
     .filter(excludesTenant);
   const privatePorts = [...deployment.ic.icSb.Port_Binding]
     .map((binding) => resolveRegisteredPort(deployment, binding))

@@ -1,4 +1,5 @@
 /** Stores each manifest's assertions under its own key of a transit switch. */
+
 import type { Transaction } from "ovsdb-client-ts";
 import { listAssertedZones } from "#analysis/reachability/index";
 import type { Schemas } from "#core/model/index";
@@ -11,10 +12,11 @@ import {
   parseAssertions,
 } from "#core/model/transit/assertions";
 import type { TransitSwitch } from "#core/schema/ic-nb";
+import { DEFAULT_MANIFEST_NAME } from "#core/schema/keys/index";
 import { groupByKeys } from "#core/util/group-by";
 import { ManifestError } from "./location.ts";
 import type { Manifest, TransitRouterManifest, TransitSwitchManifest } from "./manifest.ts";
-import { DEFAULT_MANIFEST_NAME, getManifestName } from "./manifest.ts";
+import { getManifestName } from "./manifest.ts";
 import { formatAssertionOwner, parseAssertionOwner } from "./ownership.ts";
 import type { ZoneSelection } from "./zone-part.ts";
 import { canRemoveAssertion } from "./zone-part.ts";

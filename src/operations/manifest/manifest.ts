@@ -1,6 +1,7 @@
 /** The manifest format. Keep it in sync with `json-schema/interconnection.json`. */
 
 import type { Assertion } from "#core/model/transit/assertions";
+import { DEFAULT_MANIFEST_NAME } from "#core/schema/keys/index";
 
 /** The objects of a manifest, by name. Null declares an object without settings. */
 export type ManifestSection<T> = Readonly<Record<string, T | null>>;
@@ -87,9 +88,6 @@ export interface Manifest {
   readonly transit_routers?: ManifestSection<TransitRouterManifest>;
   readonly zones?: ManifestSection<ZoneManifest>;
 }
-
-/** The name of a manifest without `name`. */
-export const DEFAULT_MANIFEST_NAME = "default";
 
 /** Returns the name that identifies a manifest as the owner of rows and keys. */
 export function getManifestName({ name = DEFAULT_MANIFEST_NAME }: Manifest): string {

@@ -3,6 +3,7 @@
  * stored in the database. When a key is removed from the manifest, the key's earlier value is restored.
  * Applying the previous manifest therefore rolls back a change.
  */
+
 import type { OvsSchema, Transaction, Uuid } from "ovsdb-client-ts";
 import { groupByKeys, isDrained } from "#core/model/index";
 import { ConflictError } from "#core/model/tables/database-edit";
@@ -11,6 +12,7 @@ import { ASSERTIONS_KEY_PREFIX } from "#core/model/transit/assertions";
 import {
   ADVERTISE_OPTION,
   CREATOR_KEY,
+  DEFAULT_MANIFEST_NAME,
   DRAINED_OPTION,
   INCUS_MANAGED_KEY,
   VENDOR_KEY,
@@ -20,7 +22,6 @@ import { holdsSecret } from "#core/util/secrets";
 import type { ManifestLocation } from "./location.ts";
 import { ManifestError } from "./location.ts";
 import type { KeyValue, KeyValues } from "./manifest.ts";
-import { DEFAULT_MANIFEST_NAME } from "./manifest.ts";
 
 /** A transaction without table types, so that the same code can edit several tables. */
 export type AnyTransaction = Transaction<OvsSchema>;

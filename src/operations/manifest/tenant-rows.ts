@@ -1,15 +1,17 @@
 /** Selects the rows that the manifest of some routing domains describes, and names that manifest. */
+
 import { createHash } from "node:crypto";
 import type { Uuid } from "ovsdb-client-ts";
 import type { ZoneView } from "#core/model/index";
 import { ASSERTIONS_KEY_PREFIX } from "#core/model/transit/assertions";
 import type { TransitSwitch } from "#core/schema/ic-nb";
+import { DEFAULT_MANIFEST_NAME } from "#core/schema/keys/index";
 import { compareNatural } from "#core/util/natural-order";
 import type { RoutingDomain } from "#deployment/domains/routing-domains";
+import { listDomainTenantPorts } from "#deployment/domains/tenant-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { TRANSIT_KINDS } from "./apply-ic.ts";
 import { listLivePorts } from "./existing-ports.ts";
-import { DEFAULT_MANIFEST_NAME } from "./manifest.ts";
 import { getCreator, listOwners } from "./ownership.ts";
 
 /** The NB tables in which manifests record ownership. */
@@ -132,9 +134,9 @@ export function chooseManifestName(
   if (owner !== undefined && others.length === 0 && !outside.has(owner)) return owner;
   const [first = ""] = [
     domains.flatMap(({ transitSwitches, tenants }) => transitSwitches.filter((name) => !tenants?.has(name))),
-    domains.flatMap(({ tenants }) =>
-      [...(tenants?.values() ?? [])].flatMap((tags) => [...tags].flatMap((tag) => tag ?? [])),
-    ),
+    domains
+      .filter(({ tenants }) => tenants !== undefined)
+      .flatMap((domain) => listDomainTenantPorts(deployment, domain).flatMap(({ tag }) => tag ?? [])),
     domains.flatMap(({ transitRouters }) => transitRouters),
     domains.flatMap(({ routers }) => routers.flatMap(({ name }) => name ?? [])),
   ].flatMap((names) => names.sort(compareNatural));

@@ -64,14 +64,12 @@ export class NetworkIndex {
     const covering = this.listCovering(prefix).filter(
       (network) => zone === undefined || network.zone === zone,
     );
-    const listKeys = (network: TenantNetwork) =>
-      network.isOnlyOnHub ? [getEndKey(network, "")] : network.tenants;
-    const byTenant = groupByKeys(covering, (network) => (network.kind === "host" ? [] : listKeys(network)));
+    const byTenant = groupByKeys(covering, (network) => (network.kind === "host" ? [] : network.tenants));
     return covering
       .filter(
         (network) =>
           network.kind === "host" ||
-          listKeys(network).some((key) => byTenant.get(key)?.[0]?.prefix === network.prefix),
+          network.tenants.some((key) => byTenant.get(key)?.[0]?.prefix === network.prefix),
       )
       .sort(compareTenants);
   }

@@ -6,8 +6,8 @@ import { getDirectionKey, lacksRoute, mayWork } from "#analysis/paths/total-loss
 import { analyzeReachability } from "#analysis/reachability/index";
 import { joinKey, memoizeByIdentity } from "#core/model/index";
 import { groupByKeys } from "#core/util/group-by";
+import { listLinkedRouters } from "#deployment/domains/local-parts";
 import { listRowMembers } from "#deployment/domains/row-domains";
-import { listLinkedRouters } from "#deployment/domains/tenant-transits";
 import { listConnectedZones } from "#deployment/ports/resolved-ports";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isPeer } from "#deployment/state/deployment-state";

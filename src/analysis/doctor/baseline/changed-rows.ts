@@ -16,7 +16,7 @@ import { formatPrefix } from "#core/net/prefix";
 import { parseVip } from "#core/net/vips";
 import { selectDistinct } from "#core/util/group-by";
 import { getOrCreate } from "#core/util/maps";
-import type { ZoneRouter } from "#deployment/domains/domain-rows";
+import type { ZoneRouter } from "#deployment/domains/local-parts";
 import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
 import { getTable } from "#deployment/state/deployment-state";
 import { getRowKey } from "../identity/row-keys.ts";

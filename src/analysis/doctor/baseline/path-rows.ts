@@ -24,7 +24,7 @@ import { listVipPrefixes } from "#core/net/vips";
 import { ADVERTISE_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouterPolicy } from "#core/schema/nb";
 import { selectDistinct } from "#core/util/group-by";
-import type { ZoneRouter } from "#deployment/domains/domain-rows";
+import type { ZoneRouter } from "#deployment/domains/local-parts";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 
 /** Paths, and the attachments that they used while they worked. */

@@ -1,8 +1,10 @@
 import { explainRouteFix } from "#analysis/fixes/fixes";
 import type { Fix } from "#core/util/problem";
+import { listNearestTransits } from "#deployment/domains/local-parts";
 import { listRowMembers } from "#deployment/domains/row-domains";
+import { preferPrivate } from "#deployment/domains/shared-transits";
 import { listRowTenantPorts } from "#deployment/domains/tenant-domains";
-import { hasTenants, listNearestTransits, preferPrivate } from "#deployment/domains/tenant-transits";
+import { hasTenants } from "#deployment/domains/tenants";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { Detection } from "../model/doctor-finding.ts";
 
@@ -16,15 +18,15 @@ export function completeExplainFix(deployment: DeploymentState, detection: Detec
   const named = fix.placeholders !== undefined && example !== undefined ? explainRouteFix(example.text) : fix;
   const transit = hasTenants(deployment) ? findTransit(deployment, detection) : undefined;
   if (transit === undefined) return named;
-  const router = findTaggedRouter(deployment, detection, transit);
+  const router = findTenantRouter(deployment, detection, transit);
   return {
     ...named,
     argv: [...named.argv, router === undefined ? `--switch=${transit}` : `--router=${router}`],
   };
 }
 
-/** Returns a router of the finding as `ZONE/ROUTER`, if tags define tenants on the switch. */
-function findTaggedRouter(
+/** Returns a router of the finding as `ZONE/ROUTER`, if the switch is shared. */
+function findTenantRouter(
   deployment: DeploymentState,
   { finding }: Detection,
   transit: string,

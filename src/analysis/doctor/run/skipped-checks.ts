@@ -7,8 +7,9 @@ import type { AssertionResult } from "#analysis/reachability/index";
 import { IC_DATABASES, memoizeByIdentity } from "#core/model/index";
 import { groupByKeys } from "#core/util/group-by";
 import { getOrCreate } from "#core/util/maps";
-import { formatTenant } from "#deployment/domains/tag-tenants";
+import { hasTagRules } from "#deployment/domains/shared-transits";
 import { listRouterTenants } from "#deployment/domains/tenant-domains";
+import type { TenantShare } from "#deployment/domains/tenants";
 import { IGNORED_ZONE_REASONS } from "#deployment/scope/ignored-zones";
 import type { DumpFailure } from "#deployment/state/database-dump";
 import { describeUnreachable, isDatabaseDump } from "#deployment/state/database-dump";
@@ -27,6 +28,8 @@ export interface SkippedChecks {
   readonly transit?: string;
   /** The tenant of `transit`, if route tags define tenants on it; null for the ports without a tag. */
   readonly tag?: string | null;
+  /** The name of the tenant, if `transit` is shared. */
+  readonly tenant?: string;
   readonly reason: string;
   /**
    * True if the checks were skipped because a configured database was unreachable, inconsistent or missing from
@@ -103,7 +106,7 @@ export function listUnknownDomains(
   const listZones = (group: PathGroup) => listEndZones(group).filter((zone) => !isPeer(zones.get(zone)));
   const readable = groups.filter((group) => listZones(group).every((zone) => loadedZones.has(zone)));
   if (!readable.some(({ verdict }) => verdict === "unknown")) return [];
-  const owners = new Map<string, Pick<SkippedChecks, "transit" | "tag">>();
+  const owners = new Map<string, Pick<SkippedChecks, "transit" | "tag" | "tenant">>();
   const getTenants = memoizeByIdentity(({ zone, router }: PathNetwork) =>
     groupByKeys(router === null ? [] : listRouterTenants(deployment, zone, router), ({ transit }) => [
       transit,
@@ -112,10 +115,11 @@ export function listUnknownDomains(
   const listOwners = (group: PathGroup) =>
     group.transits.flatMap((transit) => {
       const tenants = listEnds(group).flatMap((end) => getTenants(end).get(transit) ?? []);
+      const names = new Set(tenants.map(({ tenantName }) => tenantName));
       // A blocked path to another tenant does not show that a tenant's own paths can be evaluated.
-      if (group.verdict === "blocked" && new Set(tenants.map(formatTenant)).size > 1) return [];
-      for (const tenant of tenants) owners.set(formatTenant(tenant), { transit, tag: tenant.tag });
-      return tenants.length === 0 ? [transit] : [...new Set(tenants.map(formatTenant))];
+      if (group.verdict === "blocked" && names.size > 1) return [];
+      for (const tenant of tenants) owners.set(tenant.tenantName, describeShare(deployment, tenant));
+      return tenants.length === 0 ? [transit] : [...names];
     });
   return [...groupByKeys(readable.flatMap(splitByRouter), listOwners)].flatMap(([name, own]) => {
     if (own.some(({ verdict }) => verdict !== "unknown")) return [];
@@ -200,7 +204,10 @@ export function listUnknownAssertions(
     };
     const tenants = listAssertionTenants(deployment, result);
     if (tenants.length === 0) return createGap(transitSwitch.name);
-    return tenants.map((tenant) => ({ ...createGap(formatTenant(tenant)), tag: tenant.tag }));
+    return tenants.map((tenant) => ({
+      ...createGap(tenant.tenantName),
+      ...describeShare(deployment, tenant),
+    }));
   });
   return [...new Map(gaps.map((gap) => [JSON.stringify(gap), gap])).values()];
 }
@@ -214,4 +221,8 @@ export function describeNotLoaded(zone: ZoneState): [reason: string, failed: boo
   const { dumps } = zone;
   const away = [dumps.nb, dumps.sb].find((dump): dump is DumpFailure => !isDatabaseDump(dump));
   return [away === undefined ? "" : describeUnreachable(away), true];
+}
+
+function describeShare(deployment: DeploymentState, { transit, tenantName, tag }: TenantShare) {
+  return { transit, tenant: tenantName, ...(hasTagRules(deployment, transit) && { tag }) };
 }

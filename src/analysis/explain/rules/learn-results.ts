@@ -21,7 +21,9 @@ import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
 import type { RuleEvaluation } from "#core/sync/reconcilers/index";
 import { evaluateOffers } from "#core/sync/reconcilers/index";
 import { getSwitchDomainRows } from "#deployment/domains/domain-rows";
-import { findTagTenants, isForeignRoute, listAllowedTags } from "#deployment/domains/tag-tenants";
+import { listAllowedTags } from "#deployment/domains/route-tags";
+import { isForeignRoute } from "#deployment/domains/tenant-domains";
+import { findTransitTenants } from "#deployment/domains/tenants";
 import type { RouterSelector } from "#deployment/names/router-selector";
 import { matchesSelector } from "#deployment/names/router-selector";
 import { hasControllerBehavior, lacksRouterId } from "#deployment/state/controller-release";
@@ -120,7 +122,7 @@ function listUnattachedCandidates(
 function isOfSeparateTenant(deployment: DeploymentState, router: LogicalRouter, route: Route): boolean {
   if (!isForeignRoute(deployment, router._uuid, route)) return false;
   const name = findAdvertisingPort(deployment.ic, route)?.logical_port ?? "";
-  const port = findTagTenants(deployment, route.transit_switch)?.ports.get(name)?.routerPort;
+  const port = findTransitTenants(deployment, route.transit_switch)?.ports.get(name)?.routerPort;
   return port === undefined || listAllowedTags(port) !== null;
 }
 

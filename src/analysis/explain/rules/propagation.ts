@@ -1,5 +1,5 @@
 import type { Route } from "#core/schema/ic-sb";
-import { findRouteTenant } from "#deployment/domains/tag-tenants";
+import { findRouteTenant } from "#deployment/domains/tenants";
 import { getTenantSelection } from "#deployment/scope/selected-tenants";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isLoaded } from "#deployment/state/deployment-state";

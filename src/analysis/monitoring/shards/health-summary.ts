@@ -19,7 +19,7 @@ import { listGatewaysInSteps } from "#analysis/status/gateways";
 import type { TenantStatus, ZoneStatus } from "#analysis/status/health";
 import { getShownState, isDoubtful, SHOWN_STATES } from "#analysis/status/health";
 import { deriveStatus } from "#analysis/status/status";
-import { listTagZones, listUsedZones } from "#analysis/status/tenant-states";
+import { listShareZones, listUsedZones } from "#analysis/status/tenant-states";
 import type { FaultId } from "#core/model/diagnostics/faults";
 import { joinKey, memoizeByIdentity } from "#core/model/index";
 import { groupByKeys, selectDistinct } from "#core/util/group-by";
@@ -106,8 +106,9 @@ export function* summarizeHealth(
   );
   const isKnown = ({ code, isAffected }: Pick<ZoneStatus, "code" | "isAffected">) =>
     reportsPaths || code !== undefined || isAffected;
-  const listZones = ({ kind, name, transit = name, tag = null }: TenantStatus) => {
-    if (kind === "route-tag") return listTagZones(deployment, { transit, tag });
+  const listZones = ({ kind, name, transit = name }: TenantStatus) => {
+    if (kind === "route-tag" || kind === "hub-tenant")
+      return listShareZones(deployment, { transit, tenantName: name });
     const domain = kind === "router" ? null : findRoutingDomain(deployment, { kind, name });
     return domain === null ? [] : listUsedZones(domain);
   };
@@ -227,11 +228,12 @@ function getAttachmentKey({ zone, transit }: HealthSummary["ports"][number]): st
   return joinKey(zone ?? "", transit);
 }
 
-function toUnknownTenant({ kind, name, transit, tag = null, zones }: TenantSummary): TenantSummary {
+function toUnknownTenant({ kind, name, transit, tag, zones }: TenantSummary): TenantSummary {
   return {
     kind,
     name,
-    ...(transit !== undefined && { transit, tag }),
+    ...(transit !== undefined && { transit }),
+    ...(tag !== undefined && { tag }),
     zones,
     state: "unknown",
     text: "a zone or database has failed or was not checked",

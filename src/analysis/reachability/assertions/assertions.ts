@@ -2,25 +2,18 @@
 
 import { hasTransitPort } from "#analysis/routing/transit-routes";
 import { omitObservedFaults } from "#analysis/trace/index";
-import type { RowRef, ZoneView } from "#core/model/index";
-import {
-  findRoutersByName,
-  getNeutronRouterName,
-  memoizeByIdentity,
-  routerRef,
-  switchPortRef,
-} from "#core/model/index";
+import type { RowRef } from "#core/model/index";
+import { routerRef, switchPortRef } from "#core/model/index";
 import type { Assertion } from "#core/model/transit/assertions";
 import { describeAssertion, listStoredAssertions, splitEnd } from "#core/model/transit/assertions";
 import { findPeerRouterPort, findPortSwitch, listSwitchPorts } from "#core/model/workloads/switch-ports";
 import { formatAddress, isPrivate, parsePrefix } from "#core/net/prefix";
 import type { LogicalRouter } from "#core/schema/nb";
-import { groupByKeys } from "#core/util/group-by";
 import type { Steps } from "#core/util/steps";
 import { memoizeSteps, runSteps } from "#core/util/steps";
-import { hasTransit } from "#deployment/domains/domain-rows";
+import { findAssertedRouters } from "#deployment/domains/asserted-routers";
 import type { RoutingDomain } from "#deployment/domains/routing-domains";
-import { findRoutingDomain } from "#deployment/domains/routing-domains";
+import { findRoutingDomain, hasTransit } from "#deployment/domains/routing-domains";
 import { walkLinkedSwitches } from "#deployment/ports/switch-links";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isLoaded, isPeer, withMemoizationInSteps } from "#deployment/state/deployment-state";
@@ -204,17 +197,6 @@ function locateEnd(
   const owner = findDomainRouter(located, { zone, view: state.view, router });
   return { zone, location: { domain: located, zone, owner } };
 }
-
-/** Lists the routers that an end such as `az1/red` names. The list is empty if the zone was not read. */
-export function findAssertedRouters({ loadedZones }: DeploymentState, end: string): LogicalRouter[] {
-  const { zone, router: name } = splitEnd(end);
-  const view = loadedZones.get(zone)?.view;
-  return view === undefined ? [] : findRoutersByName(groupRoutersByName(view).get(name) ?? [], name);
-}
-
-const groupRoutersByName = memoizeByIdentity(({ nb }: ZoneView) =>
-  groupByKeys([...nb.Logical_Router], (router) => [...new Set([router.name, getNeutronRouterName(router)])]),
-);
 
 /**
  * Decides whether two ends in different routing domains are isolated. No packet leaves a routing domain,

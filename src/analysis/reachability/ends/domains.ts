@@ -2,12 +2,13 @@
 
 import { uniqueNameOrUuid } from "#analysis/fixes/fixes";
 import { joinKey, memoizeByIdentity } from "#core/model/index";
+import { groupLinked } from "#core/util/group-by";
 import { getOrCreate } from "#core/util/maps";
-import type { ZoneRouter } from "#deployment/domains/domain-rows";
-import { getDomainRows, hasTransit } from "#deployment/domains/domain-rows";
+import { getDomainRows } from "#deployment/domains/domain-rows";
+import type { ZoneRouter } from "#deployment/domains/local-parts";
 import { findPortByAddress } from "#deployment/domains/peer-networks";
 import type { RoutingDomain } from "#deployment/domains/routing-domains";
-import { listRoutingDomains } from "#deployment/domains/routing-domains";
+import { hasTransit, listRoutingDomains } from "#deployment/domains/routing-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { LostAttachment } from "./lost-attachments.ts";
 import { listLostAttachments } from "./lost-attachments.ts";
@@ -40,19 +41,6 @@ export function groupDomains(deployments: readonly DeploymentState[]): DomainSta
     ...domain.transitSwitches,
   ];
   return groupLinked(deployments.flatMap(listDomainStates), getKeys);
-}
-
-/** Groups the items that share a key, directly or through other items. */
-export function groupLinked<T>(items: readonly T[], getKeys: (item: T) => readonly string[]): T[][] {
-  const groups = new Map<string, { items: T[]; keys: Set<string> }>();
-  for (const item of items) {
-    const own = getKeys(item);
-    const related = [...new Set(own.flatMap((key) => groups.get(key) ?? []))];
-    const keys = new Set([...related.flatMap((relatedGroup) => [...relatedGroup.keys]), ...own]);
-    const group = { items: [...related.flatMap((relatedGroup) => relatedGroup.items), item], keys };
-    for (const key of keys) groups.set(key, group);
-  }
-  return Array.from(new Set(groups.values()), (group) => group.items);
 }
 
 /** Returns a domain of a single state. The result is the same object in each call. */

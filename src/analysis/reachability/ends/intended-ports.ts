@@ -13,7 +13,7 @@ import type { Prefix } from "#core/net/prefix";
 import { parseRoutePrefix, prefixesOverlap } from "#core/net/prefix";
 import type { LogicalRouterPort } from "#core/schema/nb";
 import { passesPrefixRules } from "#core/sync/reconcilers/index";
-import type { ZoneRouter } from "#deployment/domains/domain-rows";
+import type { ZoneRouter } from "#deployment/domains/local-parts";
 import { omitIgnoredOptions } from "#deployment/state/ignored-options";
 import type { DomainState } from "./domains.ts";
 

@@ -1,18 +1,22 @@
 /**
- * Divides the tenants that route tags define on a switch into groups, so that no router sends packets from
- * one group to another.
+ * Divides the tenants of a routing domain into groups, so that no router sends packets from one group to another.
+ * Only tag rules separate groups. An owner, a filter or the intent proves nothing.
  */
 
 import { joinKey, listOwnStaticRoutes, listRouterPorts } from "#core/model/index";
 import { listPolicyHops, selectOutputPort } from "#core/model/routing/next-hops";
 import { TRANSIT_ROUTER_OPTION } from "#core/schema/keys/index";
-import { groupByKeys } from "#core/util/group-by";
+import { groupByKeys, groupLinked } from "#core/util/group-by";
 import { findPortByAddress } from "#deployment/domains/peer-networks";
-import type { TagTenant, TenantPort } from "#deployment/domains/tag-tenants";
-import { findTagTenants, formatTenant, listTagTenants } from "#deployment/domains/tag-tenants";
-import { hasTagTenants, listTenantDomains, uniteTenants } from "#deployment/domains/tenant-domains";
+import { learnsTag, listAllowedTags } from "#deployment/domains/route-tags";
+import type { RoutingDomain } from "#deployment/domains/routing-domains";
+import { listTransits } from "#deployment/domains/routing-domains";
+import { hasTagRules } from "#deployment/domains/shared-transits";
+import { uniteTenants } from "#deployment/domains/tenant-domains";
+import type { Tenant, TenantPort, TransitTenants } from "#deployment/domains/tenants";
+import { findTransitTenants, listDomainTenants } from "#deployment/domains/tenants";
+import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { DomainRouter, DomainState } from "./domains.ts";
-import { groupLinked } from "./domains.ts";
 
 /** The part of a domain that belongs to some tenants. */
 export interface TenantState extends DomainState {
@@ -22,19 +26,22 @@ export interface TenantState extends DomainState {
 /** Tenants that exchange routes or packets in one state; null stands for the whole domain. */
 interface TenantLink {
   readonly state: DomainState;
-  readonly tenants: readonly TagTenant[] | null;
+  readonly tenants: readonly Tenant[] | null;
 }
 
-/** Groups the tenants that are linked in any state. Without tenants by tag, the result has one group. */
+/** Groups the tenants that are linked in any state. Without tag rules, the result has one group. */
 export function groupLinkedTenants(states: readonly DomainState[]): TenantState[][] {
-  if (!states.some(({ deployment, domain }) => hasTagTenants(deployment, domain)))
+  if (!states.some(({ deployment, domain }) => hasTagSwitch(deployment, domain)))
     return [states.map((state) => narrowState(state, null))];
   const getKeys = ({ state, tenants }: TenantLink) => {
     const { domain, routers } = narrowState(state, tenants);
     return [
       ...domain.routers.map(({ zone, uuid }) => joinKey(zone, uuid)),
       ...routers.map(({ zone, key }) => joinKey(zone, key)),
-      ...(tenants ?? []).map(formatTenant),
+      ...(tenants ?? []).flatMap(({ ports }) =>
+        ports.flatMap(({ tag, tenantName }) => (tag === null ? [] : tenantName)),
+      ),
+      ...(tenants ?? []),
     ];
   };
   return groupLinked(states.flatMap(listLinks), getKeys).map((links) =>
@@ -47,7 +54,11 @@ export function groupLinkedTenants(states: readonly DomainState[]): TenantState[
   );
 }
 
-function narrowState(whole: DomainState, tenants: readonly TagTenant[] | null): TenantState {
+function hasTagSwitch(deployment: DeploymentState, { transitSwitches }: RoutingDomain): boolean {
+  return transitSwitches.some((name) => hasTagRules(deployment, name));
+}
+
+function narrowState(whole: DomainState, tenants: readonly Tenant[] | null): TenantState {
   if (tenants === null) return { ...whole, whole };
   const domain = uniteTenants(whole.deployment, tenants);
   const uuids = new Set(domain.routers.map(({ uuid }) => uuid));
@@ -60,20 +71,37 @@ function narrowState(whole: DomainState, tenants: readonly TagTenant[] | null): 
 }
 
 function listLinks(state: DomainState): TenantLink[] {
-  const { deployment, domain, routers } = state;
-  const byRoutes = listTenantDomains(deployment, domain).map(({ tenants }) =>
-    tenants === undefined
-      ? null
-      : [...tenants].flatMap(([transit, tags]) => Array.from(tags, (tag) => ({ transit, tag }))),
-  );
-  const byNexthops = domain.transitSwitches.flatMap((transit) =>
-    routers.flatMap((owner) =>
-      (findTagTenants(deployment, transit)?.portsByRouter.get(owner.router._uuid) ?? []).flatMap((port) =>
-        listNexthopLinks(state, owner, port),
+  const { deployment, domain } = state;
+  const tenants = listDomainTenants(deployment, domain);
+  // A part without a router port on a shared transit, such as a stretched switch, is not subject to tag rules.
+  if (!hasTagSwitch(deployment, domain) || tenants.some(({ ports }) => ports.length === 0))
+    return [{ state, tenants: null }];
+  const links = listTransits(domain)
+    .flatMap((name) => findTransitTenants(deployment, name) ?? [])
+    .flatMap((transit) =>
+      transit.hasTagRules ? listTagLinks(state, transit) : [[...transit.ports.values()]],
+    );
+  return links.map((ports) => ({ state, tenants: ports.map(({ tenant }) => tenant) }));
+}
+
+/** Links each port to the ports whose tags it learns, and to its next hops. */
+function listTagLinks(state: DomainState, { ports, portsByRouter }: TransitTenants): TenantPort[][] {
+  const byTag = groupByKeys(ports.values(), ({ tag }) => [tag]);
+  const listLearned = ({ routerPort }: TenantPort) =>
+    listAllowedTags(routerPort) ??
+    [...byTag.keys()].filter((tag) => routerPort !== undefined && learnsTag(routerPort, tag ?? undefined));
+  return [
+    ...Array.from(ports.values(), (port) => [
+      port,
+      // The tag rules of a zone that was not read are unknown, and its untagged ports may learn from each other.
+      ...(port.routerPort === undefined ? [port.tag] : listLearned(port)).flatMap(
+        (tag) => byTag.get(tag) ?? [],
       ),
+    ]),
+    ...state.routers.flatMap((owner) =>
+      (portsByRouter.get(owner.router._uuid) ?? []).flatMap((port) => listNexthopLinks(state, owner, port)),
     ),
-  );
-  return [...byRoutes, ...byNexthops].map((tenants) => ({ state, tenants }));
+  ];
 }
 
 /** Links a port to the next hops of its static routes and policies. Any tenant can answer for an unknown next hop. */
@@ -81,14 +109,15 @@ function listNexthopLinks(
   { deployment }: DomainState,
   { view, router }: DomainRouter,
   port: TenantPort,
-): TagTenant[][] {
+): TenantPort[][] {
   const policies = view.nb.Logical_Router_Policy.follow(router.policies);
   const rerouted = policies.flatMap((policy) => listPolicyHops(view, policy));
   return [...listOwnStaticRoutes(view, router), ...rerouted]
     .filter((route) => selectOutputPort(listRouterPorts(view, router), route) === port.routerPort)
     .map(({ nexthop }) => {
       const name = findPortByAddress(deployment, port.transit, nexthop, undefined)?.logical_port;
-      const next = findTagTenants(deployment, port.transit)?.ports.get(name ?? "");
-      return next === undefined ? listTagTenants(deployment, port.transit) : [port, next];
+      const ports = findTransitTenants(deployment, port.transit)?.ports;
+      const next = ports?.get(name ?? "");
+      return next === undefined ? [...(ports?.values() ?? [])] : [port, next];
     });
 }

@@ -38,13 +38,9 @@ import { getOrCreate } from "#core/util/maps";
 import { getDomainRows } from "#deployment/domains/domain-rows";
 import type { PeerNetwork } from "#deployment/domains/peer-networks";
 import { listPeerNetworks } from "#deployment/domains/peer-networks";
-import type { TenantPort } from "#deployment/domains/tag-tenants";
-import {
-  findPortDomain,
-  hasTagTenants,
-  includesTenant,
-  listMemberTenantPorts,
-} from "#deployment/domains/tenant-domains";
+import { getTenantDomain, includesTenant, listMemberTenantPorts } from "#deployment/domains/tenant-domains";
+import type { TenantPort } from "#deployment/domains/tenants";
+import { hasSharedTransit } from "#deployment/domains/tenants";
 import { findZoneByUuid } from "#deployment/ports/resolved-ports";
 import { isLoaded, isPeer } from "#deployment/state/deployment-state";
 import { encodeAddress } from "../packets/encoding.ts";
@@ -153,10 +149,10 @@ function listTenantEnds(domains: readonly TenantState[], tenantGroup: number): P
       // network together with its router.
       if (network.owner === null && readZones.has(network.zone)) continue;
       const { zone, key, owner, peer } = network;
-      // Identify a peer's network by its route tag only if the peer has the prefix more than once. The tag
-      // may define a tenant in only one state, and the network would then not match across states.
-      const tag = ofPeers.get(joinKey(zone, key))?.length === 1 ? null : peer?.tenant?.tag;
-      const states = getOrCreate(networks, joinKey(zone, owner?.key ?? tag ?? "", key), () => []);
+      // Identify a peer's network by its tenant only if the peer has the prefix more than once. The switch
+      // may be shared in only one state, and the network would then not match across states.
+      const tenant = ofPeers.get(joinKey(zone, key))?.length === 1 ? null : peer?.tenant?.tenantName;
+      const states = getOrCreate(networks, joinKey(zone, owner?.key ?? tenant ?? "", key), () => []);
       states[domain.index] = Object.assign(network, { domain: domain.whole });
       space.setRole(key, "network");
     }
@@ -322,20 +318,20 @@ function listNetworks(
 
 /**
  * Checks whether the tenants of two networks are meant to exchange routes. The result is also true if either
- * network belongs to no tenant that a route tag defines.
+ * network has no port on a shared transit.
  */
 function isOfRelatedTenant(network: NetworkState, other: NetworkState): boolean {
   const { deployment, domain } = network.domain;
-  if (!hasTagTenants(deployment, domain)) return true;
+  if (!hasSharedTransit(deployment, domain)) return true;
   const own = listTenantPorts(network);
   const others = listTenantPorts(other);
   if (own.length === 0 || others.length === 0) return true;
   return own.some((port) =>
-    others.some((otherPort) => includesTenant(findPortDomain(deployment, port), otherPort)),
+    others.some((otherPort) => includesTenant(getTenantDomain(deployment, port.tenant), otherPort)),
   );
 }
 
-/** Lists the ports through which a network reaches the switches on which tags define tenants. */
+/** Lists the ports through which a network reaches the shared transits. */
 export function listTenantPorts({ domain: { deployment }, zone, owner, peer }: NetworkState): TenantPort[] {
   if (owner === null) return peer?.tenant ? [peer.tenant] : [];
   return listMemberTenantPorts(deployment, { kind: "router", zone, uuid: owner.router._uuid });

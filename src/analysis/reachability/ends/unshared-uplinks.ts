@@ -22,8 +22,8 @@ import { parseNexthop, parseRoutePrefix, prefixesOverlap } from "#core/net/prefi
 import { listVipPrefixes } from "#core/net/vips";
 import type { LogicalRouterStaticRoute, LogicalSwitch } from "#core/schema/nb";
 import { getOrCreate } from "#core/util/maps";
-import type { ZoneRouter } from "#deployment/domains/domain-rows";
 import { getDomainRows } from "#deployment/domains/domain-rows";
+import type { ZoneRouter } from "#deployment/domains/local-parts";
 import type { DomainState } from "./domains.ts";
 import { createAdvertisingTest } from "./intended-ports.ts";
 import type { NetworkState, PathEnd } from "./networks.ts";

@@ -19,10 +19,10 @@ import { findPeerRouterPort, listSwitchPorts } from "#core/model/workloads/switc
 import type { Address } from "#core/net/prefix";
 import { prefixContains } from "#core/net/prefix";
 import type { LogicalRouter, LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
-import type { ZoneRouter } from "#deployment/domains/domain-rows";
+import type { ZoneRouter } from "#deployment/domains/local-parts";
+import { listLinkedRouters, listNearestTransits } from "#deployment/domains/local-parts";
 import { listPeerNetworks } from "#deployment/domains/peer-networks";
 import { listRoutingDomains } from "#deployment/domains/routing-domains";
-import { listLinkedRouters, listNearestTransits } from "#deployment/domains/tenant-transits";
 import { listRunningVms } from "#deployment/ports/running-vms";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
 import { findView, isLoaded } from "#deployment/state/deployment-state";

@@ -11,8 +11,7 @@ import { routerRef } from "#core/model/index";
 import { isOnTransitSwitch } from "#core/model/transit/transit-ports";
 import { ORIGIN_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter } from "#core/schema/nb";
-import { findRouteTenant } from "#deployment/domains/tag-tenants";
-import { hasTagTenants } from "#deployment/domains/tenant-domains";
+import { findRouteTenant, hasSharedTransit } from "#deployment/domains/tenants";
 import { findConnectedRouter } from "#deployment/ports/resolved-ports";
 import type { DomainRouter } from "../ends/domains.ts";
 import type { LocatedNetwork } from "../ends/networks.ts";
@@ -58,13 +57,13 @@ export function findNetworkFilter(zone: string, router: string, target: LocatedN
   return findRouteFilter(paths.filter((offer) => isRouteToNetwork(offer, target)));
 }
 
-/** Returns a row of a network's tenant, so that the explanation includes that tenant if tags define tenants. */
+/** Returns a row of a network's tenant, so that the explanation includes that tenant if the switch is shared. */
 export function findTenantRow({
   domain: { deployment, domain },
   owner,
   peer,
 }: LocatedNetwork): RowRef | null {
-  if (!hasTagTenants(deployment, domain)) return null;
+  if (!hasSharedTransit(deployment, domain)) return null;
   const port = peer?.ports[0];
   if (port === undefined) return owner && routerRef(owner.router);
   return { database: "icSb", table: "Port_Binding", uuid: port._uuid, name: port.logical_port };
@@ -88,7 +87,7 @@ export function isRouteToNetwork(
     const { deployment } = target.domain;
     const route = deployment.ic.icSb.Route.get(advertised?.uuid);
     const owner = route && findRouteTenant(deployment, route);
-    return !owner || !target.peer?.tenant || owner.tag === target.peer.tenant.tag;
+    return !owner || !target.peer?.tenant || owner.tenantName === target.peer.tenant.tenantName;
   }
   const routers = target.owner.view.nb.Logical_Router.index("name").find(name ?? "");
   return routers.some((router) => servesNetwork(router, target));

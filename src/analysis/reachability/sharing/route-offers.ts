@@ -19,9 +19,9 @@ import { getOrCreate } from "#core/util/maps";
 import type { DomainRows } from "#deployment/domains/domain-rows";
 import { getDomainRows, listRouterDomains } from "#deployment/domains/domain-rows";
 import type { RoutingDomain } from "#deployment/domains/routing-domains";
-import type { TagTenant } from "#deployment/domains/tag-tenants";
-import { findRouteTenant } from "#deployment/domains/tag-tenants";
 import { includesTenant, listRowTenantDomains } from "#deployment/domains/tenant-domains";
+import type { TenantShare } from "#deployment/domains/tenants";
+import { findRouteTenant } from "#deployment/domains/tenants";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { withMemoization } from "#deployment/state/deployment-state";
 import { omitIgnoredOptions } from "#deployment/state/ignored-options";
@@ -38,7 +38,7 @@ interface RouteOffer {
   readonly route: Route | null;
   /** The zone and the name of the router. */
   readonly advertiser: string;
-  readonly tenant: TagTenant | null;
+  readonly tenant: TenantShare | null;
 }
 
 /** The advertising side of the routes to a network. */

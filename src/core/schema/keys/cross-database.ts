@@ -62,5 +62,7 @@ const managedIds = defineColumn<
 >("external_ids");
 /** The name of the manifest that has created or adopted the row. */
 export const CREATOR_KEY = managedIds.string("ovn-ic-apply");
+/** The value of `CREATOR_KEY` for a manifest without `name`. */
+export const DEFAULT_MANIFEST_NAME = "default";
 /** The gateways that `apply` has chosen for a router port, as comma-separated, percent-encoded names. */
 export const CHOSEN_GATEWAYS_KEY = managedIds.string("ovn-ic-apply-gateways");

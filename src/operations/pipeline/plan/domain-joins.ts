@@ -15,32 +15,30 @@
 
 import { formatIdentity } from "#analysis/doctor/index";
 import type { RouterPair } from "#analysis/reachability/index";
-import { joinKey } from "#core/model/index";
+import { joinKey, memoizeByIdentity } from "#core/model/index";
 import { WITHDRAWN_KEY } from "#core/schema/keys/index";
 import { groupByKeys } from "#core/util/group-by";
 import { compareNatural } from "#core/util/natural-order";
 import type { Hint, Problem } from "#core/util/problem";
 import { summarizeNames } from "#core/util/summarize-names";
-import { hasTransit } from "#deployment/domains/domain-rows";
+import { listAttachedRouters, listNearestTransits } from "#deployment/domains/local-parts";
+import { learnsTag, listAllowedTags } from "#deployment/domains/route-tags";
 import type { RouterMember, RoutingDomain, RoutingDomainMember } from "#deployment/domains/routing-domains";
 import {
   divideRoutingDomains,
   findRoutingDomain,
+  hasTransit,
   listRoutingDomains,
-} from "#deployment/domains/routing-domains";
-import type { TagTenants, TenantPort } from "#deployment/domains/tag-tenants";
-import { findTagTenants, learnsTag, listAllowedTags, listTagTenants } from "#deployment/domains/tag-tenants";
-import {
-  isHub,
-  listAttachedRouters,
-  listNearestTransits,
   listTransits,
-} from "#deployment/domains/tenant-transits";
+} from "#deployment/domains/routing-domains";
+import { isHub } from "#deployment/domains/shared-transits";
+import { isDeclaredPair, listRouterOwners, toRouter } from "#deployment/domains/tenant-intent";
+import type { TenantPort, TransitTenants } from "#deployment/domains/tenants";
+import { findTransitTenants, listTenantShares } from "#deployment/domains/tenants";
 import { findConnectedRouterPort, findZoneByUuid } from "#deployment/ports/resolved-ports";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { withMemoization } from "#deployment/state/deployment-state";
 import { findOpenPorts, listPermittedPairs } from "./permitted-pairs.ts";
-import { divideAtHubs, isIntendedPair, listRouterOwners, listRouterTags } from "./router-tenancy.ts";
 import { JOIN_DOMAINS_WAIVER } from "./waivers.ts";
 
 /**
@@ -110,7 +108,7 @@ export function findDomainJoins(
   const permitted = searchSwitches(listPermittedPairs).filter(
     (pair) => isOpened(pair) && !routedByKey.has(getKey(pair)),
   );
-  const isIntended = (pair: RouterPair) => isIntendedPair(after, [pair.from, pair.to], () => pair.networks);
+  const isIntended = (pair: RouterPair) => isDeclaredPair(after, [pair.from, pair.to], () => pair.networks);
   const links = findLinkedTenants(before, after, routed)
     .map((domains) => describeLink(before, domains))
     .filter(({ causes }) => !opened.some(causes) || !opened.filter(causes).every(isIntended));
@@ -226,8 +224,10 @@ function findOpenTagPorts(
   return [...after.ic.icNb.Transit_Switch].flatMap(({ name: transit }) => {
     // Fall back to the earlier tenants. Tags define tenants only while a port has a rule that allows specific
     // tags, and the change may remove the last such rule.
-    const tenants = findTagTenants(after, transit) ?? findTagTenants(before, transit);
-    if (tenants === null) return [];
+    const tenants = [after, before]
+      .map((state) => findTransitTenants(state, transit))
+      .find((own) => own?.hasTagRules);
+    if (!tenants) return [];
     return [...tenants.ports.values()].flatMap((port): ConfiguredJoin[] => {
       const { zone, name, router } = port;
       const tags = recovering.includes(zone) ? [] : listOpenedTags(before, after, tenants, port);
@@ -252,7 +252,7 @@ function findOpenTagPorts(
 function listOpenedTags(
   before: DeploymentState,
   after: DeploymentState,
-  { portsByTenant }: TagTenants,
+  { ports }: TransitTenants,
   port: TenantPort,
 ): string[] {
   const [old, now] = [before, after].map(({ loadedZones }) => {
@@ -261,14 +261,14 @@ function listOpenedTags(
     return view === undefined || isWithdrawn ? undefined : findConnectedRouterPort(view, port.name);
   });
   if (now === undefined || now === old) return [];
+  const portsByTenant = groupByKeys(ports.values(), ({ tag }) => [tag]);
   const others = [...portsByTenant.keys()].flatMap((tag) => (tag === null || tag === port.tag ? [] : tag));
   const learned = others.filter((tag) => learnsTag(now, tag));
   // If the switch had only one tenant before, such as a shared service, a rule that names this tenant allows
   // all other tenants. Accept that rule, because it cannot be more selective.
-  const hasChoice = listTagTenants(before, port.transit).filter(({ tag }) => tag !== null).length > 1;
+  const hasChoice = listTenantShares(before, port.transit).filter(({ tag }) => tag !== null).length > 1;
   if (listAllowedTags(now) !== null && (learned.length < others.length || !hasChoice)) return [];
-  const toRouter = ({ zone, router = "" }: TenantPort) => ({ kind: "router", zone, uuid: router }) as const;
-  const isIntended = (other: TenantPort) => isIntendedPair(after, [toRouter(port), toRouter(other)]);
+  const isIntended = (other: TenantPort) => isDeclaredPair(after, [toRouter(port), toRouter(other)]);
   return learned
     .filter((tag) => old === undefined || !learnsTag(old, tag))
     .filter((tag) => !portsByTenant.get(tag)?.some(isIntended));
@@ -288,6 +288,21 @@ function describeOpenPort({
     text: `lets port ${name} in ${zone} learn the routes of ${routers}, which filters keep apart from other tenants on ${transit}`,
     waiver: formatIdentity(JOIN_DOMAINS_WAIVER, [zone, `port=${name}`]),
   };
+}
+
+/** Returns a function that finds the part of a routing domain that a member reaches without crossing a hub. */
+const divideAtHubs = memoizeByIdentity((deployment: DeploymentState) =>
+  divideRoutingDomains(deployment, (name) => isHub(deployment, name)),
+);
+
+/** Lists the tags of a router on the switches whose tenants are defined by tags. */
+function listRouterTags(deployment: DeploymentState, id: RouterMember): string[] {
+  const uuids = [id.uuid, ...listAttachedRouters(deployment, id).map(({ router }) => router._uuid)];
+  return listNearestTransits(deployment, id)
+    .flatMap((name) =>
+      uuids.flatMap((uuid) => findTransitTenants(deployment, name)?.portsByRouter.get(uuid) ?? []),
+    )
+    .flatMap(({ zone, tag }) => (zone === id.zone ? (tag ?? []) : []));
 }
 
 /** Returns a join if both routers have private switches, and none in common. */

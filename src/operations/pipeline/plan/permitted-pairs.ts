@@ -5,20 +5,15 @@ import type { RouterPair } from "#analysis/reachability/index";
 import { memoizeByIdentity } from "#core/model/index";
 import type { Prefix } from "#core/net/prefix";
 import { PRIVATE_NETWORKS } from "#core/net/prefix";
-import { parsePrefixList } from "#core/net/prefix-list";
-import {
-  CREATOR_KEY,
-  DENY_LEARN_OPTION,
-  FILTER_ADVERTISE_OPTION,
-  ROUTE_TAG_OPTION,
-} from "#core/schema/keys/index";
-import { getDenyListOption, listAdvertisablePrefixes, passesPrefixRules } from "#core/sync/reconcilers/index";
+import { CREATOR_KEY, DENY_LEARN_OPTION, ROUTE_TAG_OPTION } from "#core/schema/keys/index";
+import { getDenyListOption } from "#core/sync/reconcilers/index";
+import { learnsFrom, listOfferedPrefixes, permitsPrefixes } from "#deployment/domains/route-admission";
 import { divideRoutingDomains } from "#deployment/domains/routing-domains";
-import { findTagTenants, learnsTag } from "#deployment/domains/tag-tenants";
-import { isHub } from "#deployment/domains/tenant-transits";
+import { isHub } from "#deployment/domains/shared-transits";
+import { listRouterOwners } from "#deployment/domains/tenant-intent";
+import { findTransitTenants } from "#deployment/domains/tenants";
 import { resolveRegisteredPort } from "#deployment/ports/resolved-ports";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import { listRouterOwners } from "./router-tenancy.ts";
 
 type RoutePort = NonNullable<ReturnType<typeof resolvePort>>;
 
@@ -30,9 +25,9 @@ export function listPermittedPairs(before: DeploymentState, after: DeploymentSta
   const changed = ports.filter(({ old, now }) => old?.filters !== now.filters);
   return ports.flatMap((a) =>
     (changed.includes(a) ? ports : changed).flatMap((b): RouterPair | [] => {
-      const own = listPrefixes(b.now);
+      const own = listOfferedPrefixes(b.now);
       const isOpened = (prefixes: readonly Prefix[]) =>
-        permits(a.now, b.now, prefixes) && !permits(a.old, b.old, [...own, ...prefixes]);
+        permitsPrefixes(a.now, b.now, prefixes) && !permitsPrefixes(a.old, b.old, [...own, ...prefixes]);
       // Test the prefixes of `to`, and also the private address ranges, which stand for networks that it may
       // get later. An allow list that accepts only a part of such a range is assumed to select a service.
       if (a === b || ![own, PRIVATE_NETWORKS].some(isOpened)) return [];
@@ -92,42 +87,14 @@ function resolvePort(deployment: DeploymentState, transitSwitch: string, name: s
   const { zone, routerId: uuid, router, routerPort } = resolveRegisteredPort(deployment, binding);
   if (zone === undefined || uuid === null) return undefined;
   const view = deployment.loadedZones.get(zone.name)?.view;
-  const port = router && routerPort && { binding, transitSwitch, router, routerPort };
+  const port = router && routerPort && { router, routerPort };
   const local = view && port && { view, port };
   const label =
     view && router ? `${zone.name}/${uniqueNameOrUuid(router, view.nb.Logical_Router)}` : zone.name;
-  const findPeerTag = () => findTagTenants(deployment, transitSwitch)?.ports.get(name)?.tag;
+  const findPeerTag = () => findTransitTenants(deployment, transitSwitch)?.ports.get(name)?.tag;
   const tag = (local ? ROUTE_TAG_OPTION.get(routerPort) : findPeerTag()) || undefined;
   const id = { kind: "router", zone: zone.name, uuid, label } as const;
   const denied = view && [getDenyListOption(view), DENY_LEARN_OPTION].map((option) => option.get(view));
   const options = [router, routerPort].map((row) => [...(row?.options ?? [])]);
   return { id, local, tag, filters: JSON.stringify([denied, options]) };
-}
-
-/**
- * Lists the prefixes that a port's router can advertise. Also lists the entries of `ic-route-filter-adv` on
- * the router and the port, because they can name networks that do not exist yet.
- */
-const listPrefixes = memoizeByIdentity(({ local }: RoutePort) => {
-  if (local === undefined) return [];
-  const { router, routerPort } = local.port;
-  const allowed = [router, routerPort].map((row) => FILTER_ADVERTISE_OPTION.get(row) ?? "");
-  return parsePrefixList([...listAdvertisablePrefixes(local.view, router), ...allowed].join()).prefixes;
-});
-
-/** Checks whether `from` may learn one of the prefixes from `to`. The filters of a peer are not visible. */
-function permits(from: RoutePort | undefined, to: RoutePort | undefined, prefixes: readonly Prefix[]) {
-  const learner = from?.local;
-  if (!learner || !to || !learnsTag(learner.port.routerPort, to.tag)) return false;
-  return prefixes.some(
-    (prefix) =>
-      passesPrefixRules("learn", { ...learner, prefix }) &&
-      (!to.local || passesPrefixRules("adv", { ...to.local, prefix })),
-  );
-}
-
-/** Checks whether `from` may learn a prefix of `to`. The private ranges stand for the networks of an empty router. */
-function learnsFrom(from: RoutePort | undefined, to: RoutePort): boolean {
-  const own = listPrefixes(to);
-  return permits(from, to, own.length > 0 ? own : PRIVATE_NETWORKS);
 }

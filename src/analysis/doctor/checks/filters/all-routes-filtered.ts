@@ -29,8 +29,7 @@ import { formatCountedNoun } from "#core/util/counted-noun";
 import { groupByKeys } from "#core/util/group-by";
 import { compareNatural } from "#core/util/natural-order";
 import { getDomainRows } from "#deployment/domains/domain-rows";
-import { isForeignRoute } from "#deployment/domains/tag-tenants";
-import { listRowTenantDomains } from "#deployment/domains/tenant-domains";
+import { isForeignRoute, listRowTenantDomains } from "#deployment/domains/tenant-domains";
 import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
 
 export const allRoutesFiltered = defineCheck({

@@ -16,7 +16,8 @@ import type { PortBinding } from "#core/schema/ic-sb";
 import { PORT_ROUTER_KEY } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import type { Fix } from "#core/util/problem";
-import { isHub, listNearestTransits } from "#deployment/domains/tenant-transits";
+import { listNearestTransits } from "#deployment/domains/local-parts";
+import { isHub } from "#deployment/domains/shared-transits";
 import {
   findConnectedRouter,
   findZoneByUuid,

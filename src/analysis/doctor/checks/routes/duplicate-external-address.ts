@@ -6,8 +6,9 @@ import { formatPrefix } from "#core/net/prefix";
 import { parseVip } from "#core/net/vips";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { getOrCreate } from "#core/util/maps";
-import type { DomainRows, ZoneRouter } from "#deployment/domains/domain-rows";
+import type { DomainRows } from "#deployment/domains/domain-rows";
 import { listTransitDomainRows } from "#deployment/domains/domain-rows";
+import type { ZoneRouter } from "#deployment/domains/local-parts";
 
 interface AddressClaim {
   readonly zone: string;

@@ -23,7 +23,7 @@ import { OVERRIDE_CONNECTED_OPTION, ROUTE_SOURCE_KEY, ROUTE_TAG_KEY } from "#cor
 import type { DomainRows } from "#deployment/domains/domain-rows";
 import { listTransitDomainRows } from "#deployment/domains/domain-rows";
 import { findRoutingDomain } from "#deployment/domains/routing-domains";
-import { findTagTenants } from "#deployment/domains/tag-tenants";
+import { hasTagRules } from "#deployment/domains/shared-transits";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 
 export const duplicatePrefix = defineCheck({
@@ -91,7 +91,7 @@ function isSeparatedByTags(
   // The learned routes of a zone that was not read cannot be checked. Its routers are assumed to filter by
   // tag only if route tags define tenants on the switch.
   const isVisible = ({ transit_switch: name }: Route) =>
-    findTagTenants(deployment, name) !== null ||
+    hasTagRules(deployment, name) ||
     findRoutingDomain(deployment, { kind: "transit-switch", name })?.complete;
   if (tags.size < routes.length || !routes.every(isVisible)) return false;
   return domain.listRouters().every(({ view, router }) => {

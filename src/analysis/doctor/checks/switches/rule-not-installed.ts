@@ -7,8 +7,8 @@ import { listSwitchAcls, toAclRule } from "#analysis/routing/switch-acls";
 import { explainUninstalledMatch } from "#analysis/routing/uninstalled-rules";
 import type { RowRef } from "#core/model/index";
 import { TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
-import { getDomainRows, hasTransit } from "#deployment/domains/domain-rows";
-import { listRoutingDomains } from "#deployment/domains/routing-domains";
+import { getDomainRows } from "#deployment/domains/domain-rows";
+import { hasTransit, listRoutingDomains } from "#deployment/domains/routing-domains";
 import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
 
 export const ruleNotInstalled = defineCheck({

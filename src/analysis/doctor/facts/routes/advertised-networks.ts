@@ -3,7 +3,7 @@ import type { Prefix } from "#core/net/prefix";
 import { clearHostBits, isDefaultRoute, parseRoutePrefix } from "#core/net/prefix";
 import type { Route } from "#core/schema/ic-sb";
 import type { DomainRows } from "#deployment/domains/domain-rows";
-import { findRouteTenant, formatTenant } from "#deployment/domains/tag-tenants";
+import { findRouteTenant } from "#deployment/domains/tenants";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 
 /** The maximum number of prefixes that are reported by one check in one routing domain. */
@@ -46,10 +46,9 @@ export function getZoneName({ ic }: DeploymentState, { availability_zone: zone }
   return ic.icSb.Availability_Zone.get(zone)?.name ?? "?";
 }
 
-/** Names the switch of a route, with the tag if that defines a tenant. It separates findings about equal prefixes. */
+/** Names the tenant of a route, or else its switch. It separates findings about equal prefixes. */
 export function formatRouteTenant(deployment: DeploymentState, route: Route): string {
-  const tenant = findRouteTenant(deployment, route);
-  return tenant === null ? route.transit_switch : formatTenant(tenant);
+  return findRouteTenant(deployment, route)?.tenantName ?? route.transit_switch;
 }
 
 export function formatRouteTenants(deployment: DeploymentState, routes: readonly Route[]): string {

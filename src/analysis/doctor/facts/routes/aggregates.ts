@@ -20,7 +20,7 @@ import { findContainingPrefix, findOutermostPrefixes } from "#core/net/prefix-li
 import type { Route } from "#core/schema/ic-sb";
 import { ROUTE_ROUTER_KEY } from "#core/schema/keys/index";
 import type { LogicalRouter } from "#core/schema/nb";
-import type { ZoneRouter } from "#deployment/domains/domain-rows";
+import type { ZoneRouter } from "#deployment/domains/local-parts";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 
 /** An aggregate that a readable zone advertises on one transit port. */

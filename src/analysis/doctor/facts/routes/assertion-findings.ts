@@ -6,16 +6,16 @@ import type { AssertionResult } from "#analysis/reachability/index";
 import {
   describeAssertionResult,
   evaluateAssertions,
-  findAssertedRouters,
   isProved,
   listAssertedZones,
 } from "#analysis/reachability/index";
 import type { RowRef } from "#core/model/index";
 import { memoizeByIdentity, routerRef } from "#core/model/index";
 import type { Assertion } from "#core/model/transit/assertions";
-import type { TagTenant } from "#deployment/domains/tag-tenants";
-import { findTagTenants } from "#deployment/domains/tag-tenants";
+import { findAssertedRouters } from "#deployment/domains/asserted-routers";
 import { listRowTenantPorts } from "#deployment/domains/tenant-domains";
+import type { TenantShare } from "#deployment/domains/tenants";
+import { findTransitTenants } from "#deployment/domains/tenants";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isPeer } from "#deployment/state/deployment-state";
 
@@ -40,33 +40,33 @@ export function toAssertionFinding(deployment: DeploymentState, result: Assertio
     ],
     isShared: true,
     text: describeAssertionResult(result),
-    rows: [transitSwitch, ...(subject ? [subject.row] : []), ...listTaggedEnds(deployment, result)],
+    rows: [transitSwitch, ...(subject ? [subject.row] : []), ...listResponsibleEnds(deployment, result)],
     ...(causedBy && { causedBy }),
     fix: trace ? [traceFix(trace)] : [],
   };
 }
 
 /**
- * Lists the routers that are held responsible for an assertion if route tags define tenants on its switch.
+ * Lists the routers that are held responsible for an assertion if its switch is shared.
  * The other tenants of the switch are then not affected. The list is empty for any other switch.
  *
  * A `reachable` assertion counts only against its source, because many tenants can require one service.
  */
-function listTaggedEnds(
+function listResponsibleEnds(
   deployment: DeploymentState,
   { assertion, transitSwitch }: AssertionResult,
 ): RowRef[] {
-  if (findTagTenants(deployment, transitSwitch.name) === null) return [];
+  if (findTransitTenants(deployment, transitSwitch.name) === null) return [];
   const ends = assertion.expect === "reachable" ? [assertion.from] : [assertion.from, assertion.to];
   return ends.flatMap((end) => findAssertedRouters(deployment, end)).map(routerRef);
 }
 
 /**
- * Lists the tenants, defined by route tags, that an assertion counts against. If the list is empty, the
+ * Lists the tenants of a shared switch that an assertion counts against. If the list is empty, the
  * assertion counts against the whole switch.
  */
-export function listAssertionTenants(deployment: DeploymentState, result: AssertionResult): TagTenant[] {
-  return listTaggedEnds(deployment, result)
+export function listAssertionTenants(deployment: DeploymentState, result: AssertionResult): TenantShare[] {
+  return listResponsibleEnds(deployment, result)
     .flatMap((row) => listRowTenantPorts(deployment, row))
     .filter(({ transit }) => transit === result.transitSwitch.name);
 }

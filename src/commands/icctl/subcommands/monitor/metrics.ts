@@ -227,7 +227,9 @@ function registerTenantMetrics(series: MonitorSeries, read: () => MonitorReport)
   });
   series.counter("ovn_ic_retired_paths_total", [], () => [[{}, read().retiredPaths]]);
   series.gauge("ovn_ic_transits", ["state"], () => {
-    const transits = read().health.tenants.filter(({ kind }) => kind !== "router" && kind !== "route-tag");
+    const transits = read().health.tenants.filter(
+      ({ kind }) => kind === "transit-switch" || kind === "transit-router",
+    );
     return ifEvaluated(countByState({}, HEALTH_STATES, transits));
   });
   series.gauge("ovn_ic_tenant_fault", ["kind", "name", "state", "cause", "code", "check"], () =>

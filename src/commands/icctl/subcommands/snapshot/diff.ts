@@ -106,11 +106,11 @@ function isExcluded(
 
 function omitOtherTenants(difference: ResourceDiff, selections: readonly TenantSelection[]): ResourceDiff[] {
   const resources = difference.resources.filter(
-    ({ router, transitSwitch: transit = "", tag }) =>
+    ({ router, transitSwitch: transit = "", tenant }) =>
       !isExcluded(selections, (selection) =>
-        tag === undefined
+        tenant === undefined
           ? selection.excludesRouter(difference.zone, router)
-          : selection.excludesTenant({ transit, tag }),
+          : selection.excludesTenant({ transit, tenantName: tenant }),
       ),
   );
   return resources.length === 0 ? [] : [{ ...difference, resources }];

@@ -36,8 +36,8 @@ export class DomainMembers {
       if (domain === null) continue;
       for (const name of [...domain.transitSwitches, ...domain.transitRouters])
         if (!domain.tenants?.has(name)) this.#transitNames.add(name);
-      for (const [name, tags] of domain.tenants ?? [])
-        for (const tag of tags) this.#tenantKeys.add(joinKey(name, tag ?? ""));
+      for (const [name, tenants] of domain.tenants ?? [])
+        for (const tenant of tenants) this.#tenantKeys.add(joinKey(name, tenant));
       for (const { zone, name } of domain.routers) this.#routerKeys.add(joinKey(zone, name ?? ""));
     }
   }
@@ -49,12 +49,12 @@ export class DomainMembers {
     );
   }
 
-  /** @param tag the tenant, if route tags define tenants on the switch */
-  hasTransit(name: string, tag = ""): boolean {
-    return this.#transitNames.has(name) || this.#tenantKeys.has(joinKey(name, tag));
+  /** @param tenant the name of the tenant, if the transit is shared */
+  hasTransit(name: string, tenant = ""): boolean {
+    return this.#transitNames.has(name) || this.#tenantKeys.has(joinKey(name, tenant));
   }
 
-  /** Checks whether the set has one of the tenants that route tags define on a transit switch. */
+  /** Checks whether the set has one of the tenants of a shared transit. */
   hasTenantOn(name: string): boolean {
     return [...this.#tenantKeys].some((key) => key.startsWith(joinKey(name, "")));
   }

@@ -123,10 +123,10 @@ export class EventFilter {
   #matches(event: ChangeEvent, resource: ExplainedChange): boolean {
     const { name, prefix, tenants } = resource;
     const network = prefix === undefined ? null : parsePrefix(prefix);
-    const owners = tenants?.map(({ transit, tag }) => ({
+    const owners = tenants?.map(({ transit, tenant }) => ({
       name,
       transitSwitch: transit,
-      ...(tag !== null && { tag }),
+      ...(tenant !== undefined && { tenant }),
     })) ?? [resource];
     return (
       // A finding without a tenant, such as a stopped controller, concerns every routing domain.
@@ -137,15 +137,15 @@ export class EventFilter {
 
   #isInSelectedDomain(
     { kind, zone }: ChangeEvent,
-    { name, router, transitSwitch, tag }: ExplainedChange,
+    { name, router, transitSwitch, tenant }: ExplainedChange,
   ): boolean {
     const transit = kind === "transit router" ? name : transitSwitch;
     const isIn = (members: DomainMembers) =>
-      (transit !== undefined && members.hasTransit(transit, tag)) ||
+      (transit !== undefined && members.hasTransit(transit, tenant)) ||
       (router !== undefined && members.hasRouter(zone ?? "", router));
-    // A change without a tag can concern every tenant of its transit switch, so it matches if any of them is
-    // selected. Examples are a change of the switch itself, and of a port whose tag is unknown.
-    const isShared = transit !== undefined && tag === undefined && this.#included.hasTenantOn(transit);
+    // A change without a tenant can concern every tenant of its transit switch, so it matches if any of them is
+    // selected. Examples are a change of the switch itself, and of a port whose tenant is unknown.
+    const isShared = transit !== undefined && tenant === undefined && this.#included.hasTenantOn(transit);
     return (this.#included.isEmpty || isShared || isIn(this.#included)) && !isIn(this.#excluded);
   }
 }

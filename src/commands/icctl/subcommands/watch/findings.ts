@@ -53,7 +53,10 @@ function toResource({ change, finding, transits, tenants }: FindingChange): Expl
   return {
     name: finding.id,
     ...(change === "added" ? { new: finding.severity } : { old: finding.severity }),
-    tenants: [...undivided.map((transit) => ({ transit, tag: null })), ...tenants],
+    tenants: [
+      ...undivided.map((transit) => ({ transit, tag: null })),
+      ...tenants.map(({ transit, tag, tenantName }) => ({ transit, tag, tenant: tenantName })),
+    ],
     cause: { reason: finding.text },
   };
 }

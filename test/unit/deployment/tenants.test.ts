@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { findTagTenants } from "#deployment/domains/tag-tenants";
+import { findTransitTenants } from "#deployment/domains/tenants";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { findTagRuleErrors } from "#operations/attach/attach-checks";
 import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
@@ -17,7 +17,7 @@ test.each<[Record<string, string>, string | null | undefined]>([
   [{ [RULES]: "allow:red,blue" }, null],
 ])("the only port with the options %j has the tenant %s", (options, tenant) => {
   const deployment = new DeploymentState(setPortOptions(options)(new DeploymentFixture()).dumps);
-  expect(findTagTenants(deployment, "ts1")?.ports.get("ts1-az1")?.tag).toBe(tenant);
+  expect(findTransitTenants(deployment, "ts1")?.ports.get("ts1-az1")?.tag).toBe(tenant);
 });
 
 test("a tag rule is refused if the release of OVN's controller is unknown", () => {

@@ -1,0 +1,62 @@
+/** Finds the routers that are linked within a zone, and the transit switches and transit routers that they use. */
+
+import type { ZoneView } from "#core/model/index";
+import { memoizeByIdentity } from "#core/model/index";
+import type { LogicalRouter } from "#core/schema/nb";
+import { listInterconnectionPorts } from "../ports/resolved-ports.ts";
+import type { DeploymentState } from "../state/deployment-state.ts";
+import type { RouterMember, RoutingDomain, RoutingDomainMember } from "./routing-domains.ts";
+import { divideRoutingDomains, findRoutingDomain, listTransits } from "./routing-domains.ts";
+
+/** A router of a zone that was read, or that zone's copy of a transit router. */
+export interface ZoneRouter {
+  readonly zone: string;
+  readonly view: ZoneView;
+  readonly router: LogicalRouter;
+}
+
+const getLocalParts = memoizeByIdentity((deployment: DeploymentState) =>
+  divideRoutingDomains(deployment, () => true),
+);
+
+/**
+ * Returns the routers and switches that a member reaches without crossing a transit switch or transit router.
+ * Returns null if the member is itself a transit switch or transit router.
+ */
+export function findLocalPart(
+  deployment: DeploymentState,
+  member: RoutingDomainMember,
+): RoutingDomain | null {
+  return getLocalParts(deployment)(member);
+}
+
+/**
+ * Lists the transit switches and transit routers that a router is attached to, directly or through other
+ * routers of its zone. For a zone's copy of a transit router, the list covers the whole routing domain.
+ */
+export function listNearestTransits(deployment: DeploymentState, router: RoutingDomainMember): string[] {
+  return listTransits(findLocalPart(deployment, router) ?? findRoutingDomain(deployment, router));
+}
+
+/** Lists a router and the routers that it is linked to within its zone. */
+export function listLinkedRouters(
+  deployment: DeploymentState,
+  member: RouterMember,
+): RoutingDomain["routers"] {
+  return findLocalPart(deployment, member)?.routers ?? [];
+}
+
+/** Lists the router itself if it has a transit port, or else the routers of its zone through which it is attached. */
+export function listAttachedRouters(deployment: DeploymentState, member: RouterMember): ZoneRouter[] {
+  const { zone } = member;
+  const view = deployment.loadedZones.get(zone)?.view;
+  const select = (routers: readonly { readonly uuid: string }[]) =>
+    routers.flatMap(({ uuid }) => {
+      const router = view?.nb.Logical_Router.get(uuid);
+      return view && router && listInterconnectionPorts(view, router).length > 0
+        ? { zone, view, router }
+        : [];
+    });
+  const own = select([member]);
+  return own.length > 0 ? own : select(listLinkedRouters(deployment, member));
+}

@@ -1,0 +1,283 @@
+/**
+ * Defines the tenants of a deployment. `tenant-intent.ts` defines which routers are meant to reach each other.
+ *
+ * Each routing domain is cut at its shared transits (`shared-transits.ts`). Parts that have the same tag on such a
+ * transit form one tenant, and so do parts whose untagged ports have the same owner. The owner `default` and the owner
+ * of the transit itself group nothing, because those manifests can list many tenants. Any other part is a tenant of
+ * its own, and so is a routing domain without a shared transit.
+ *
+ * A tenant names and selects. It never proves isolation, so no trace may be skipped because of it.
+ */
+import { joinKey, memoizeByIdentity } from "#core/model/index";
+import { findAdvertisingPort } from "#core/model/routing/next-hops";
+import type { Route } from "#core/schema/ic-sb";
+import { DEFAULT_MANIFEST_NAME, ROUTE_TAG_KEY } from "#core/schema/keys/index";
+import { groupByKeys, groupLinked } from "#core/util/group-by";
+import { getOrCreate } from "#core/util/maps";
+import { compareNatural } from "#core/util/natural-order";
+import type { DeploymentState } from "../state/deployment-state.ts";
+import { listNearestTransits } from "./local-parts.ts";
+import type { RoutingDomain, RoutingDomainMember } from "./routing-domains.ts";
+import { findRoutingDomain, hasTransit, listRoutingDomains, listTransits } from "./routing-domains.ts";
+import type { SharedPort, SharedTransit } from "./shared-transits.ts";
+import { divideAtSharedTransits, findSharedTransit } from "./shared-transits.ts";
+
+/** The routers, switches and private transits of one customer or project. */
+export interface Tenant {
+  /** The routing domain that contains the tenant. */
+  readonly domain: RoutingDomain;
+  /** The tenant's parts of `domain`. Each part also lists the shared transits at which it ends. */
+  readonly parts: readonly RoutingDomain[];
+  /** The transit switches and transit routers that only this tenant uses, sorted by name. */
+  readonly privateTransits: readonly string[];
+  /** The tenant's ports on shared transits. */
+  readonly ports: readonly TenantPort[];
+}
+
+/** The rows of one tenant on a shared transit. */
+export interface TenantShare {
+  readonly transit: string;
+  /**
+   * The name under which the state of these rows is reported. It is the first of these that exists:
+   * - `SWITCH/TAG`, if tags define tenants on the switch
+   * - the tenant's private transit switch or transit router
+   * - `HUB/OWNER`
+   * - `HUB/ZONE/ROUTER`, with the name of the port if the zone was not read
+   *
+   * `SWITCH/(untagged)` stands for the rows whose tag cannot be read.
+   */
+  readonly tenantName: string;
+  readonly tag: string | null;
+}
+
+/** A tenant's port on a shared transit. */
+export interface TenantPort extends SharedPort, TenantShare {
+  readonly tenant: Tenant;
+}
+
+/** The tenants of one shared transit. */
+export interface TransitTenants extends Omit<SharedTransit, "ports"> {
+  /** All router ports, by the name of the port on the transit. */
+  readonly ports: ReadonlyMap<string, TenantPort>;
+  readonly portsByTenantName: ReadonlyMap<string, readonly TenantPort[]>;
+  /** The keys are the UUIDs of the routers. */
+  readonly portsByRouter: ReadonlyMap<string, readonly TenantPort[]>;
+}
+
+/** The tenants of one routing domain. */
+interface DomainTenants {
+  readonly tenants: readonly Tenant[];
+  readonly byPart: ReadonlyMap<RoutingDomain, Tenant>;
+  readonly byTransit: ReadonlyMap<string, TransitTenants>;
+}
+
+const getCache = memoizeByIdentity((_: DeploymentState) => new Map<RoutingDomain, DomainTenants>());
+
+function getDomainTenants(deployment: DeploymentState, domain: RoutingDomain): DomainTenants {
+  return getOrCreate(getCache(deployment), domain, () => divideDomain(deployment, domain));
+}
+
+/** Lists the tenants of all routing domains that have a transit and are in use. */
+export function listTenants(deployment: DeploymentState): Tenant[] {
+  return listRoutingDomains(deployment)
+    .filter((domain) => hasTransit(domain) && domain.routers.length + domain.switches.length > 0)
+    .flatMap((domain) => listDomainTenants(deployment, domain));
+}
+
+/** Lists the tenants of a whole routing domain. */
+export function listDomainTenants(deployment: DeploymentState, domain: RoutingDomain): readonly Tenant[] {
+  return getDomainTenants(deployment, domain).tenants;
+}
+
+/** Returns the tenant of a router or a private transit. Returns null for a shared transit, or an unknown member. */
+export function findTenant(deployment: DeploymentState, member: RoutingDomainMember): Tenant | null {
+  const domain = findRoutingDomain(deployment, member);
+  if (domain === null) return null;
+  const { byPart } = getDomainTenants(deployment, domain);
+  const part = byPart.has(domain) ? domain : divideAtSharedTransits(deployment)(member);
+  return (part && byPart.get(part)) ?? null;
+}
+
+/** Returns the tenants of a shared transit, or null if the transit is private. */
+export function findTransitTenants(deployment: DeploymentState, name: string): TransitTenants | null {
+  if (findSharedTransit(deployment, name) === null) return null;
+  const kind = deployment.ic.icNbIndexes.transitRouterByName.has(name) ? "transit-router" : "transit-switch";
+  const domain = findRoutingDomain(deployment, { kind, name });
+  return (domain && getDomainTenants(deployment, domain).byTransit.get(name)) ?? null;
+}
+
+/** Checks whether a routing domain, or a part of one, has a shared transit. */
+export function hasSharedTransit(deployment: DeploymentState, domain: RoutingDomain | null): boolean {
+  return listTransits(domain).some((name) => findSharedTransit(deployment, name) !== null);
+}
+
+/** Lists the tenants' shares of a transit. The list is empty if the transit is private. */
+export function listTenantShares(deployment: DeploymentState, transit: string): TenantShare[] {
+  const groups = findTransitTenants(deployment, transit)?.portsByTenantName.values() ?? [];
+  return [...groups].flatMap(([port]) =>
+    port ? { transit, tenantName: port.tenantName, tag: port.tag } : [],
+  );
+}
+
+/** Lists the ports of a tenant on a shared transit. */
+export function listTenantPorts(
+  deployment: DeploymentState,
+  { transit, tenantName }: Omit<TenantShare, "tag">,
+): readonly TenantPort[] {
+  return findTransitTenants(deployment, transit)?.portsByTenantName.get(tenantName) ?? [];
+}
+
+/** Returns the share for the rows of a switch that have a tag, or whose tenant cannot be determined. */
+export function getTagShare(transit: string, tag: string | null): TenantShare {
+  return { transit, tenantName: `${transit}/${tag ?? "(untagged)"}`, tag };
+}
+
+/** Returns the tenant of an IC-SB route, or null if its switch is private, or is a hub on which no port advertises it. */
+export function findRouteTenant(deployment: DeploymentState, route: Route): TenantShare | null {
+  const transit = findTransitTenants(deployment, route.transit_switch);
+  if (transit === null) return null;
+  const tag = transit.hasTagRules ? ROUTE_TAG_KEY.get(route) : undefined;
+  if (tag) return getTagShare(transit.name, tag);
+  const port = transit.ports.get(findAdvertisingPort(deployment.ic, route)?.logical_port ?? "");
+  return port ?? (transit.hasTagRules ? getTagShare(transit.name, null) : null);
+}
+
+/** Checks whether a deployment has several tenants, including those that were not read. */
+export function hasTenants(deployment: DeploymentState): boolean {
+  const { Transit_Switch: switches, Transit_Router: routers } = deployment.ic.icNb;
+  if ((deployment.scope?.transitCount ?? 0) > switches.size + routers.size) return true;
+  return getTenancy(deployment).hasSeveral;
+}
+
+const getTenancy = memoizeByIdentity((deployment: DeploymentState) => {
+  const tenants = listTenants(deployment);
+  return {
+    hasSeveral: tenants.length > 1 || tenants.some((tenant) => hasStatePerTransit(deployment, tenant)),
+  };
+});
+
+/**
+ * Checks whether an unmarked switch may link several customers in a tenant. That is assumed if a zone has routers
+ * that are attached to different transits, and not linked in the zone. Each transit then has a state of its own.
+ */
+export function hasStatePerTransit(deployment: DeploymentState, { parts }: Tenant): boolean {
+  return parts.some(({ routers }) => {
+    const byZone = groupByKeys(routers, ({ zone, name }) => (name === null ? [] : [zone]));
+    const listNearest = ({ zone, uuid }: (typeof routers)[number]) =>
+      listNearestTransits(deployment, { kind: "router", zone, uuid }).join();
+    return [...byZone.values()].some((own) => new Set(own.map(listNearest)).size > 1);
+  });
+}
+
+/** A part of a routing domain with its ports. A port whose router is unknown has no part. */
+interface Piece {
+  readonly part: RoutingDomain | null;
+  readonly ports: readonly SharedPort[];
+}
+
+function divideDomain(deployment: DeploymentState, domain: RoutingDomain): DomainTenants {
+  const shared = listTransits(domain).flatMap((name) => findSharedTransit(deployment, name) ?? []);
+  if (shared.length === 0) {
+    const tenant = { domain, parts: [domain], privateTransits: listTransits(domain), ports: [] };
+    return { tenants: [tenant], byPart: new Map([[domain, tenant]]), byTransit: new Map() };
+  }
+  const listKeys = (piece: Piece) => [
+    piece,
+    ...piece.ports.flatMap((port) =>
+      port.tag === null ? (findGroupingOwner(deployment, port) ?? []) : joinKey(port.transit, port.tag),
+    ),
+  ];
+  const tenants = groupLinked(listPieces(deployment, domain, shared), listKeys).map((pieces) =>
+    createTenant(deployment, domain, pieces),
+  );
+  const portsByName = new Map(
+    tenants.flatMap(({ ports }) => ports).map((port) => [joinKey(port.transit, port.zone, port.name), port]),
+  );
+  const describeTransit = (transit: SharedTransit): [string, TransitTenants] => {
+    const ports = transit.ports.flatMap(
+      ({ zone, name }) => portsByName.get(joinKey(transit.name, zone, name)) ?? [],
+    );
+    return [
+      transit.name,
+      {
+        ...transit,
+        ports: new Map(ports.map((port) => [port.name, port])),
+        portsByTenantName: groupByKeys(ports, ({ tenantName }) => [tenantName]),
+        portsByRouter: groupByKeys(ports, ({ router }) => (router === undefined ? [] : [router])),
+      },
+    ];
+  };
+  return {
+    tenants,
+    byPart: new Map(tenants.flatMap((tenant) => tenant.parts.map((part) => [part, tenant] as const))),
+    byTransit: new Map(shared.map(describeTransit)),
+  };
+}
+
+function listPieces(
+  deployment: DeploymentState,
+  domain: RoutingDomain,
+  shared: readonly SharedTransit[],
+): Piece[] {
+  const findPart = divideAtSharedTransits(deployment);
+  const members: RoutingDomainMember[] = [
+    ...domain.routers.map(({ zone, uuid }) => ({ kind: "router", zone, uuid }) as const),
+    ...domain.transitSwitches.map((name) => ({ kind: "transit-switch", name }) as const),
+    ...domain.transitRouters.map((name) => ({ kind: "transit-router", name }) as const),
+  ];
+  const portsByPart = groupByKeys(
+    shared.flatMap(({ ports }) => ports),
+    ({ zone, router: uuid }) => [uuid === undefined ? null : findPart({ kind: "router", zone, uuid })],
+  );
+  return [
+    ...Array.from(new Set(members.flatMap((member) => findPart(member) ?? [])), (part) => ({
+      part,
+      ports: portsByPart.get(part) ?? [],
+    })),
+    ...(portsByPart.get(null) ?? []).map((port) => ({ part: null, ports: [port] })),
+  ];
+}
+
+/** Returns the owner of a port, unless that manifest can list many tenants. */
+function findGroupingOwner(deployment: DeploymentState, { transit, owner }: SharedPort): string | undefined {
+  return owner === DEFAULT_MANIFEST_NAME || owner === findSharedTransit(deployment, transit)?.owner
+    ? undefined
+    : owner;
+}
+
+function createTenant(deployment: DeploymentState, domain: RoutingDomain, pieces: readonly Piece[]): Tenant {
+  const parts = pieces.flatMap(({ part }) => part ?? []);
+  const isPrivate = (name: string) => findSharedTransit(deployment, name) === null;
+  const privateTransits = parts.flatMap(listTransits).filter(isPrivate).sort(compareNatural);
+  const own = pieces.flatMap((piece) => piece.ports);
+  const ports: TenantPort[] = [];
+  const tenant = { domain, parts, privateTransits, ports };
+  const nameTenant = (port: SharedPort): string => {
+    const { transit, tag, zone, router: uuid } = port;
+    const isTagUnknown = port.routerPort === undefined && findSharedTransit(deployment, transit)?.hasTagRules;
+    if (tag !== null || isTagUnknown) return getTagShare(transit, tag).tenantName;
+    const nearest = uuid === undefined ? [] : listNearestTransits(deployment, { kind: "router", zone, uuid });
+    return nearest.find(isPrivate) ?? privateTransits[0] ?? nameHubTenant(deployment, transit, own);
+  };
+  for (const port of own) ports.push({ ...port, tenantName: nameTenant(port), tenant });
+  return tenant;
+}
+
+/** Names a tenant that has neither a private transit nor a tag on `transit`, by its ports on all shared transits. */
+function nameHubTenant(deployment: DeploymentState, transit: string, ports: readonly SharedPort[]): string {
+  const untagged = ports.filter((port) => port.transit === transit && port.tag === null);
+  const shared = findSharedTransit(deployment, transit);
+  // The name of a tag takes precedence over an equal name of an owner.
+  const owners = untagged
+    .flatMap((port) => findGroupingOwner(deployment, port) ?? [])
+    .filter((owner) => shared === null || !getTags(shared).has(owner));
+  const routers = untagged.map(({ zone, router: uuid, name }) => {
+    const table = deployment.loadedZones.get(zone)?.view.nb.Logical_Router;
+    const router = table?.get(uuid);
+    const isUnique = router?.name && table?.index("name").find(router.name).length === 1;
+    return `${zone}/${isUnique ? router.name : (router?._uuid ?? name)}`;
+  });
+  return `${transit}/${(owners.length > 0 ? owners : routers).sort(compareNatural)[0]}`;
+}
+
+const getTags = memoizeByIdentity(({ ports }: SharedTransit) => new Set(ports.map(({ tag }) => tag)));
