@@ -13,6 +13,7 @@ const PAGES = [
   "operations",
   "gateways",
   "multi-tenant",
+  "shared-switches",
   "monitoring",
   "troubleshooting",
   "installation",
