@@ -7,7 +7,7 @@
 #   npm run demo -- --page    also write the topology as HTML and print its path
 #   npm run demo -- --keep    leave the servers running and print the next steps
 #
-# Prints each command with its output. Exits non-zero if expected output is missing.
+# Uses the OVN in PATH. Prints each command with its output. Exits non-zero if expected output is missing.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 
@@ -82,7 +82,11 @@ title "Start the IC databases and two availability zones, each with NB, SB and o
 printf '%s\n' '$ eval "$(ovn-icctl sandbox --routes --keep)"'
 environment=$(ovn-icctl sandbox --routes --keep 2>/dev/null)
 eval "$environment"
-$keep || trap 'ovn-icctl sandbox --stop "$OVN_IC_SANDBOX" >/dev/null' EXIT
+if $keep; then
+  trap '(($? == 0)) || echo "demo: to stop the sandbox, run: bin/ovn-icctl sandbox --stop $OVN_IC_SANDBOX" >&2' EXIT
+else
+  trap 'ovn-icctl sandbox --stop "$OVN_IC_SANDBOX" >/dev/null' EXIT
+fi
 
 title "Each zone has a gateway, a router and a VM: gw1, lr1 and vm1 in az1, and gw2, lr2 and vm2 in az2"
 for n in 1 2; do
@@ -124,8 +128,9 @@ expect "ovn-ic-sbctl show" "$show" "availability-zone az1" "gateway gw1" "port t
 
 routes=$(run in_az1 ovn-nbctl lr-route-list lr1)
 printf '%s\n' "$routes"
-expect "routes of lr1" "$routes" "10.0.2.0/24" "10.99.0.0/16" "169.254.100.2" "(learned)"
-expect "routes of lr2" "$(in_az2 ovn-nbctl lr-route-list lr2)" "10.0.1.0/24" "169.254.100.1" "(learned)"
+# After 26.09, OVN also prints the origin, as in "(learned, static)".
+expect "routes of lr1" "$routes" "10.0.2.0/24" "10.99.0.0/16" "169.254.100.2" "(learned"
+expect "routes of lr2" "$(in_az2 ovn-nbctl lr-route-list lr2)" "10.0.1.0/24" "169.254.100.1" "(learned"
 
 # OVN's own ovn-trace confirms that ovn-northd has turned the learned rows into flows.
 in_az1 ovn-nbctl --wait=sb sync
