@@ -56,7 +56,7 @@ export function listLeftoverPorts(view: ZoneView, transitSwitch: string): Logica
 
 /**
  * Checks whether the remote ports of a copy suggest that no other zone has seen a deletion. A daemon that sees one
- * deletes its ports from IC-SB. Cron jobs usually miss it, so the ports are no evidence if all zones use cron.
+ * deletes its ports from IC-SB. Cron jobs usually miss it, so the result is false if all zones use cron.
  */
 function haveSurvived(view: ZoneView, transitSwitch: string, ports: readonly LogicalSwitchPort[]): boolean {
   const zones = new Set([view.zone]);

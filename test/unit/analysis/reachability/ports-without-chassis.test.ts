@@ -239,7 +239,7 @@ test.each<[string, string, ChainedMutation]>([
   expect(listCodes(toState(mutate(createDeployment())))).toContain(code);
 });
 
-test("a copy without its mark is no name conflict for OVN's controller", () => {
+test("an unmarked copy is not reported as a name conflict with OVN's controller", () => {
   const fixture = createDeployment().runOvnController("az2", "26.09.0");
   fixture.set("az2.nb", "Logical_Switch_Port", "net2-tr", { options: { "interconn-tsp": undefined } });
   expect(listCodes(toState(fixture))).not.toContain("IC0407");
