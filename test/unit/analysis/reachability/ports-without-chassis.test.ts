@@ -209,6 +209,21 @@ test("a working deployment has paths and no findings, and its router ports need 
   expect(explainRoute(state, { text: "10.1.2.10", from: null, to: null }).verdict).toBe("connected");
 });
 
+test.each([
+  ["tr", "connected"],
+  ["lr1", "rejected"],
+])("for router %s, a network of the transit router is %s", (router, verdict) => {
+  const query = { text: "10.1.2.10", from: null, to: { zone: "az1", router } };
+  // The link puts lr1 in the routing domain of the transit router.
+  const fixture = addRouterPort(createDeployment(), 4, 1).append(
+    "az1.nb",
+    ["Logical_Router", "lr1", "ports"],
+    "Logical_Router_Port",
+    { name: "lr1-tr", mac: "aa:aa:aa:bb:04:02", networks: ["10.1.4.2/24"], peer: "tr-4" },
+  );
+  expect(explainRoute(toState(fixture), query).verdict).toBe(verdict);
+});
+
 test("the ports need no gateway if IC-NB was not read", () => {
   const { dumps } = createDeployment();
   expect(listCodes(new DeploymentState({ ...dumps, icNb: buildUnreachable("icNb") }))).not.toContain(
@@ -239,10 +254,11 @@ test.each<[string, string, ChainedMutation]>([
   expect(listCodes(toState(mutate(createDeployment())))).toContain(code);
 });
 
-test("an unmarked copy is not reported as a name conflict with OVN's controller", () => {
-  const fixture = createDeployment().runOvnController("az2", "26.09.0");
-  fixture.set("az2.nb", "Logical_Switch_Port", "net2-tr", { options: { "interconn-tsp": undefined } });
-  expect(listCodes(toState(fixture))).not.toContain("IC0407");
+test("a copy without its mark and its key is a name conflict, except for OVN's controller", () => {
+  const options = { "interconn-tsp": undefined, "requested-tnl-key": undefined };
+  const fixture = createDeployment().set("az2.nb", "Logical_Switch_Port", "net2-tr", { options });
+  expect(listCodes(toState(fixture))).toContain("IC0407");
+  expect(listCodes(toState(fixture.runOvnController("az2", "26.09.0")))).not.toContain("IC0407");
 });
 
 const LOST = "neighbor-reply-lost";
@@ -264,4 +280,15 @@ test.each<[string, string, string, ChainedMutation]>([
   expect(summarizeVerdict(runTrace(fixture.dumps, "vm1", "host10").forward)).toBe(traced);
   for (const state of [toState(fixture), selectInterconnection(toState(fixture))])
     expect(listVerdicts(state, "10.1.3.0/24")).toEqual([verdict]);
+});
+
+test("if the zone of a pinned port was not read, only a pinned port of another zone rules out lost replies", () => {
+  const listCauses = ({ dumps }: DeploymentFixture) => {
+    const zones = dumps.zones.slice(0, 1);
+    const { paths } = runTrace({ ...dumps, zones }, "vm1", "10.1.3.10").forward;
+    return paths.flatMap(({ obstacles }) => obstacles.map(({ cause }) => cause));
+  };
+  const fixture = addPinnedNetwork(createDeployment());
+  expect(listCauses(fixture)).toContain(LOST);
+  expect(listCauses(addRouterPort(fixture, 4, 1))).not.toContain(LOST);
 });

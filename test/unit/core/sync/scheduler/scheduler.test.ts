@@ -211,6 +211,32 @@ describe("with thousands of queued items", () => {
   });
 });
 
+describe("a runsFirst reconciler", () => {
+  let first: ScriptedReconciler;
+
+  beforeEach(() => {
+    first = new ScriptedReconciler();
+    useScheduler([{ ...first.reconciler, name: "first", runsFirst: true }, script.reconciler]);
+  });
+
+  it("commits its writes before the others plan", () => {
+    first.wanted.add("early");
+    start("a");
+    expect(listKeys(planNext(0))).toEqual([["early"]]);
+    expect(script.planned).toEqual([]);
+    first.wanted.clear();
+    completeOldest({ status: "committed" }, 0);
+    expect(listKeys(planNext(0))).toEqual([["a"]]);
+  });
+
+  it("delays nothing if its items have no writes", () => {
+    start("a");
+    emitGatewayChange("a");
+    expect(listKeys(planNext(0))).toEqual([["a"]]);
+    expect(first.planned).toEqual(["a"]);
+  });
+});
+
 describe("a runsLast reconciler", () => {
   let last: string[];
 

@@ -341,6 +341,7 @@ describe.each(MOVED_PORTS)("$name, which has moved to another zone,", (port) => 
   const { reconciler, name, on, binding, deletion, rows } = port;
   const released = mergeRows(twoZones(), rows(), remoteChassis);
   const other = { logical_port: "other", transit_switch: on, availability_zone: "az2", tunnel_key: 5 };
+  const elsewhere = mergeRows(released, { icSb: { Port_Binding: [{ ...other, transit_switch: "ts9" }] } });
   itPlans(reconciler, [
     {
       name: "is released without RBAC",
@@ -373,8 +374,15 @@ describe.each(MOVED_PORTS)("$name, which has moved to another zone,", (port) => 
       enqueues: [name],
     },
     {
+      name: "is planned when a port with its key moves to its switch or router",
+      given: elsewhere,
+      change: (zone) =>
+        zone.change("icSb", { update: "Port_Binding", uuid: "other", row: { transit_switch: on } }),
+      enqueues: [name],
+    },
+    {
       name: "is not planned when another port fails over",
-      given: mergeRows(released, { icSb: { Port_Binding: [{ ...other, transit_switch: "ts9" }] } }),
+      given: elsewhere,
       change: (zone) =>
         zone.change("icSb", { update: "Port_Binding", uuid: "other", row: { gateway: "gw2" } }),
       enqueues: [],
