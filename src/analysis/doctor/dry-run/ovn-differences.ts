@@ -17,7 +17,7 @@ import {
   networkKey,
 } from "#core/model/index";
 import type { ControllerBehavior } from "#core/model/releases/releases";
-import { listAttachedRouters } from "#core/model/transit/transit-ports";
+import { isPortInEveryZone, listAttachedRouters } from "#core/model/transit/transit-ports";
 import { hostKey } from "#core/net/port-addresses";
 import { parsePrefix } from "#core/net/prefix";
 import type { Route } from "#core/schema/ic-sb";
@@ -97,6 +97,7 @@ const DIFFERENCES: readonly Difference[] = [
     matches: isRegistrationOf((port) => port.type === "router" && !ROUTER_PORT_OPTION.has(port)),
   },
   { behavior: "registers-switch-ports", matches: isRegistrationOf(({ type }) => type === "switch") },
+  { behavior: "registers-router-ports-without-chassis", matches: isBindingOfRouterPortInEveryZone },
   { behavior: "reports-stopped-backends", matches: isStatusOfStoppedBackend },
   { behavior: "requests-monitors-per-zone", matches: isSecondMonitorRequest },
   { behavior: "keeps-ports-of-missing-chassis", matches: isOwnPortOfMissingChassis },
@@ -234,6 +235,15 @@ function isOwnPortOfMissingChassis({ table, action, name }: Change, { view }: Lo
   const chassis = (transitRouterPortByName.get(name) ?? transitSwitchPortByName.get(name))?.chassis || null;
   const isOwn = view.icSbIndexes.portByName.get(name)?.availability_zone === view.zone;
   return isOwn && chassis !== null && !view.sbIndexes.chassisByName.has(chassis);
+}
+
+/** Matches a write to the IC-SB row of a transit router port without a chassis. IC0413 reports a missing row. */
+function isBindingOfRouterPortInEveryZone({ table, name }: Change, { view }: LoadedZone): boolean {
+  return (
+    table === "Port_Binding" &&
+    view.icNbIndexes.transitRouterPortByName.has(name) &&
+    isPortInEveryZone(view, name)
+  );
 }
 
 /** Matches the registration of certain switch ports in IC-SB. */

@@ -154,6 +154,8 @@ export const CONTROLLER_BEHAVIORS = {
   "withdraws-link-local-routes": { since: ["26.09.0"], source: COMPARISON },
   /** A switch port of type `router` is registered in IC-SB even without `options:router-port`. */
   "registers-port-without-router-port": { since: ["26.09.0"], source: COMPARISON },
+  /** The holder of the IC-SB lock registers a transit router port that has no chassis. */
+  "registers-router-ports-without-chassis": { since: ["27.03.0"], source: "26.09.0 and 26.09.90" },
   /** The release that `doctor` recommends if a learned route has copies. */
   "fewer-route-copies": { since: ["26.03.0"], source: "23.03.1 and 26.03.1" },
   /** Duplicates of a learned route are deleted. */

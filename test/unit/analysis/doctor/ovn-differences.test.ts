@@ -20,7 +20,7 @@ import { buildState } from "./check-tables.ts";
 type Change = Parameters<typeof isOvnLeftover>[1];
 type Values = Record<string, string | number | Record<string, string>>;
 
-const [OLD, NEW] = ["23.03.1", "26.09.0"];
+const [OLD, NEW, MAIN] = ["23.03.1", "26.09.0", "26.09.90"];
 const NB_ROUTES = "Logical_Router_Static_Route";
 
 function getZone(release: string, scenario: (fixture: Fixture) => Fixture) {
@@ -107,6 +107,7 @@ const addRequest =
     });
 const declareRouterPort = (chassis: string) => (f: Fixture) =>
   combine(addTransitRouterPort)(f).set("ic.nb", "Transit_Router_Port", "tr1-a", { chassis });
+const REGISTER_ROUTER_PORT = insert("Port_Binding", {}, "tr1-a");
 const CREATE_ROUTER_PORT = insert("Logical_Router_Port", {}, "tr1-a");
 const CREATE_SWITCH_PORT = insert("Logical_Switch_Port", {}, "ts1-az1");
 const byPortReconciler = (change: Change) => ({ ...change, reconciler: "transit-router-ports" });
@@ -313,6 +314,28 @@ test.each<[string, "makes" | "omits", string, Change, (fixture: Fixture) => Fixt
     { ...update("Logical_Router_Port", "tr1-a", "mac") },
     declareRouterPort("gw9"),
   ],
+  [
+    NEW,
+    "omits",
+    "the binding of a router port without a chassis",
+    REGISTER_ROUTER_PORT,
+    declareRouterPort(""),
+  ],
+  [
+    MAIN,
+    "makes",
+    "the binding of a router port without a chassis",
+    REGISTER_ROUTER_PORT,
+    declareRouterPort(""),
+  ],
+  [
+    NEW,
+    "makes",
+    "the binding of a router port with a chassis",
+    REGISTER_ROUTER_PORT,
+    declareRouterPort("gw1"),
+  ],
+  [NEW, "makes", "a registered router port without a chassis", CREATE_ROUTER_PORT, declareRouterPort("")],
   [NEW, "omits", "a switch port whose chassis is missing", CREATE_SWITCH_PORT, combine(declarePort("gw9"))],
   [NEW, "makes", "a switch port without a chassis", CREATE_SWITCH_PORT, combine(declarePort(""))],
 ])("OVN %s %s %s", (release, outcome, _, change, scenario) => {
