@@ -4,6 +4,7 @@ import { isOffline } from "#core/connection/component-liveness";
 import { findRoutersByStaticRoute, isAggregateRoute, isDrained, isLearnedRoute } from "#core/model/index";
 import { describeCronJob } from "#core/model/liveness/cron-job";
 import { resolveRouteNexthop } from "#core/model/routing/next-hops";
+import { isPortInEveryZone } from "#core/model/transit/transit-ports";
 import type { LogicalRouterStaticRoute } from "#core/schema/nb";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { usesIpsec } from "#deployment/gateways/tunnels";
@@ -25,7 +26,10 @@ export function getZoneMode(deployment: DeploymentState, zone: ZoneState): ZoneM
   if (!isLoaded(zone) || zone.row === undefined) return "active";
   const { row, view } = zone;
   if (isDrained(view)) return "drained";
-  return ic.icSbIndexes.portByZone.has(row._uuid) ? "active" : "unattached";
+  if (ic.icSbIndexes.portByZone.has(row._uuid)) return "active";
+  // One zone registers a port without a chassis for all zones.
+  const declared = [...ic.icNb.Transit_Switch_Port, ...ic.icNb.Transit_Router_Port];
+  return declared.some(({ name }) => isPortInEveryZone(ic, name)) ? "active" : "unattached";
 }
 
 /** Describes a stage in which all checks ran and reported nothing. */

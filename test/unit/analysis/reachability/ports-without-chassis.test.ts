@@ -4,6 +4,7 @@ import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { explainRoute } from "#analysis/explain/index";
 import { analyzeReachability } from "#analysis/reachability/index";
 import { listGateways } from "#analysis/status/gateways";
+import { computeStatus } from "#analysis/status/status";
 import { buildTopology, isPortBound } from "#analysis/topology/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
@@ -259,6 +260,26 @@ test("a copy without its mark and its key is a name conflict, except for OVN's c
   const fixture = createDeployment().set("az2.nb", "Logical_Switch_Port", "net2-tr", { options });
   expect(listCodes(toState(fixture))).toContain("IC0407");
   expect(listCodes(toState(fixture.runOvnController("az2", "26.09.0")))).not.toContain("IC0407");
+});
+
+test("a zone that has registered no port is still attached", () => {
+  const fixture = createDeployment().drop("ic.sb", "Port_Binding", "vm2", "ts1-az2");
+  expect(computeStatus(toState(fixture)).zones.map(({ mode }) => mode)).toEqual(["active", "active"]);
+});
+
+test("a zone is not behind if the holder of the IC-SB lock may be a release that ignores the port", () => {
+  const fixture = createDeployment().drop("ic.sb", "Port_Binding", "tr-1");
+  for (const n of ZONES)
+    fixture
+      .set(`az${n}.nb`, "Logical_Router", "tr", { ports: ["tr-2"] })
+      .drop(`az${n}.nb`, "Logical_Router_Port", "tr-1");
+  const isBehind = () =>
+    runChecks(toState(fixture), DOCTOR_CHECKS).findings.some(
+      ({ code, zone }) => code === "IC0206" && zone === "az1",
+    );
+  expect(isBehind()).toBe(true);
+  fixture.runOvnController("az2", "26.09.0");
+  expect(isBehind()).toBe(false);
 });
 
 const LOST = "neighbor-reply-lost";

@@ -1,3 +1,4 @@
+import { omitOvnDifferences } from "#analysis/doctor/dry-run/ovn-differences";
 import type { PlannedRowChange } from "#analysis/doctor/dry-run/zone-dry-run";
 import { listUnregisteredGateways } from "#analysis/doctor/facts/gateways/gateways";
 import { isControllerRestricted } from "#analysis/doctor/facts/zones/rbac";
@@ -28,10 +29,11 @@ export const zoneOutOfDate = defineCheck({
     // the server rejects because of a duplicate encap IP (IC0103).
     const isTaken = diagnostics.some(({ reason }) => reason === "encap-ip-taken");
     const isRefused = ({ table }: PlannedRowChange) => isTaken && (table === "Encap" || table === "Gateway");
-    // A restricted controller never holds the IC-SB lock.
-    const ownChanges = isControllerRestricted(zone)
-      ? changes.filter(({ needsLeader }) => !needsLeader)
-      : changes;
+    // A restricted controller never holds the IC-SB lock. Any other can, including one that omits the change.
+    const isDue = (change: PlannedRowChange) =>
+      !isControllerRestricted(zone) &&
+      [...deployment.loadedZones.values()].every((holder) => omitOvnDifferences(holder, [change]).length > 0);
+    const ownChanges = changes.filter((change) => !change.needsLeader || isDue(change));
     const pending = ownChanges.filter(
       (change) => isSignificantChange(change) && !isStaleRowDeletion(change) && !isRefused(change),
     );
