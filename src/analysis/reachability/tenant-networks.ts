@@ -1,6 +1,7 @@
 /** Lists the networks of each tenant, whether or not they have paths. */
 
 import type { PathNetwork } from "#analysis/paths/paths";
+import type { TraceService } from "#analysis/routing/packet";
 import { isDefaultRoute, isHostPrefix } from "#core/net/prefix";
 import type { Route } from "#core/schema/ic-sb";
 import { TRANSIT_ROUTER_OPTION, TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
@@ -19,7 +20,13 @@ import { listHostEnds } from "./ends/hosts.ts";
 import { groupLinkedTenants } from "./ends/linked-tenants.ts";
 import { findInterface } from "./ends/network-lookup.ts";
 import type { NetworkState } from "./ends/networks.ts";
-import { isConnected, isOnlyAdvertised, listKnownNetworks, listTenantPorts } from "./ends/networks.ts";
+import {
+  isConnected,
+  isOfRelatedTenant,
+  isOnlyAdvertised,
+  listKnownNetworks,
+  listTenantPorts,
+} from "./ends/networks.ts";
 import { getDomainGroups } from "./probed-paths.ts";
 
 /** A network, a VIP, or an address on a stretched switch, with the tenants to which it belongs. */
@@ -27,6 +34,8 @@ export interface TenantNetwork extends PathNetwork {
   readonly kind: NetworkState["kind"];
   /** The router port that leads to the network, if there is one. */
   readonly routerPort?: string;
+  /** The protocols and ports of a VIP. Absent if it accepts all. */
+  readonly services?: readonly TraceService[];
   /** The transit switches and transit routers through which other zones would reach the network. */
   readonly transits: readonly string[];
   /** The name of each tenant on a shared transit, and the other `transits`. A hub is omitted if there are others. */
@@ -53,13 +62,14 @@ function omitSummaries(networks: readonly NetworkState[]): NetworkState[] {
   const connected = groupByKeys(networks.filter(isConnected), ({ key }) => [key]);
   const isSummary = (network: NetworkState) =>
     isDefaultRoute(network.prefix) ||
-    (network.owner !== null && connected.has(network.key)) ||
+    (network.owner !== null &&
+      connected.get(network.key)?.some((other) => isOfRelatedTenant(network, other))) ||
     (!isHostPrefix(network.prefix) && isOnlyAdvertised(network));
   return networks.filter((network) => network.kind !== "routed" || !isSummary(network));
 }
 
 function describeNetwork(network: NetworkState): TenantNetwork {
-  const { zone, owner, host, key, kind, domain } = network;
+  const { zone, owner, host, key, kind, domain, services } = network;
   const { port } = findInterface(network);
   const routes = listUnreadRoutes(network);
   const advertising = routes.map((route) => route.transit_switch).sort(compareNatural);
@@ -79,6 +89,7 @@ function describeNetwork(network: NetworkState): TenantNetwork {
     prefix: key,
     kind,
     ...(port && { routerPort: port.name }),
+    ...(services.length > 0 && { services }),
     transits,
     tenants: [...new Set(tenants)],
   };

@@ -67,11 +67,10 @@ export function assembleTopology(
     ),
   );
   const findings = groupByCause(deployment, report.findings);
-  const findingIndex = new FindingIndex(findings);
+  const findingIndex = new FindingIndex(deployment, findings);
   const faults = new Map(
     listTenantFaults(status).map(({ kind, name, state, text }) => [`${kind} ${name}`, { state, text }]),
   );
-  const tenants = buildTenants(deployment, status, paths);
   const allTransits = buildTransits(deployment, findingIndex);
   const transits = allTransits
     .filter(({ name }) => hasTenant(name))
@@ -80,6 +79,8 @@ export function assembleTopology(
       const fault = faults.get(`transit-${transit.kind} ${transit.name}`);
       return fault === undefined ? transit : { ...transit, fault };
     });
+  const { destinations, prefixLists } = buildDestinations(deployment, paths);
+  const tenants = buildTenants(deployment, status, { transits, destinations }, findingIndex);
   const shown = selectShownStatus(deployment, status);
   const judged = { ...status, zones: shown.zones };
   const causes = listCauses(judged, findings, paths);
@@ -108,7 +109,8 @@ export function assembleTopology(
     ruleChains,
     routes: routes.toSorted(byPrefix),
     networks,
-    destinations: buildDestinations(deployment, paths),
+    destinations,
+    prefixLists,
     traceCommand: suggestArgv("trace", "SOURCE", "TARGET"),
     findings,
     unavailable: status.unavailable,

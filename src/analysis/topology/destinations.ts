@@ -1,12 +1,15 @@
 import { groupByKeys } from "#core/util/group-by";
+import { getOrCreate } from "#core/util/maps";
 import { compareNatural } from "#core/util/natural-order";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { describeCause } from "../paths/descriptions.ts";
 import type { PathGroup, PathNetwork } from "../paths/paths.ts";
 import { splitByRouter } from "../paths/paths.ts";
 import { sortPathSets } from "../paths/summary.ts";
-import type { RouterIdentity, TopologyDestination, TopologySource } from "./model.ts";
+import type { RouterIdentity, Topology, TopologySource } from "./model.ts";
 import { findPathRouterId, hasAmbiguousRouter } from "./router-ids.ts";
+import type { PathTenants } from "./tenant-names.ts";
+import { listEndTenants, namePathTenants } from "./tenant-names.ts";
 
 type IdentifiedNetwork = PathNetwork & RouterIdentity;
 
@@ -17,23 +20,49 @@ interface DescribedPaths extends PathGroup {
   readonly cause: string | null;
 }
 
+/** Paths with the names of the tenants that have them, and of the tenant at which they end. */
+interface LabeledPaths extends DescribedPaths {
+  readonly labels: PathTenants;
+  readonly destinationTenants: readonly string[];
+}
+
 /** Arranges the paths by destination, so that a large class of networks is listed only once. */
 export function buildDestinations(
   deployment: DeploymentState,
   paths: readonly PathGroup[],
-): TopologyDestination[] {
+): Pick<Topology, "destinations" | "prefixLists"> {
   const groups = sortPathSets(paths)
     .flatMap(splitWithCause)
-    .flatMap((group) => splitByRouterId(deployment, group));
-  const byNetworks = groupByKeys(groups, ({ destinations }) => [getListKey(destinations)]);
-  return [...byNetworks.values()].flatMap((own) => {
-    const networks = own[0]?.destinations ?? [];
+    .flatMap((group) => splitByRouterId(deployment, group))
+    .map((group) => addTenants(deployment, group));
+  const byNetworks = groupByKeys(groups, ({ destinations, destinationTenants }) => [
+    getListKey(destinations, destinationTenants),
+  ]);
+  const prefixLists: string[][] = [];
+  const positions = new Map<string, number>();
+  const intern = (prefixes: string[]) =>
+    getOrCreate(positions, prefixes.join(), () => prefixLists.push(prefixes) - 1);
+  const destinations = [...byNetworks.values()].flatMap((own) => {
+    const { destinations: networks = [], destinationTenants: tenants = [] } = own[0] ?? {};
     const [first] = networks;
     if (first === undefined) return [];
     const prefixes = networks.map(({ prefix }) => prefix);
     const { prefix: _prefix, ...owner } = first;
-    return { ...owner, prefixes, sources: own.flatMap(buildSource) };
+    const sources = own.flatMap((group) => buildSource(group, intern));
+    return { ...owner, prefixes, ...(tenants.length > 0 && { tenants }), sources };
   });
+  return { destinations, prefixLists };
+}
+
+function addTenants(deployment: DeploymentState, group: DescribedPaths): LabeledPaths {
+  const listTenants = ([first]: readonly IdentifiedNetwork[]) =>
+    first === undefined ? [] : listEndTenants(deployment, first, group.transits);
+  const [from, to] = [listTenants(group.sources), listTenants(group.destinations)];
+  return {
+    ...group,
+    labels: namePathTenants(deployment, group.transits, [from, to]),
+    destinationTenants: [...new Set(to.flatMap(({ names }) => names))],
+  };
 }
 
 /**
@@ -66,18 +95,24 @@ function splitByRouterId(deployment: DeploymentState, group: DescribedPaths): De
   );
 }
 
-function getListKey(networks: readonly IdentifiedNetwork[]): string {
+function getListKey(networks: readonly IdentifiedNetwork[], tenants: readonly string[]): string {
   const { zone, router, routerId, switch: vmSwitch } = networks[0] ?? {};
-  return JSON.stringify([zone, router, routerId, vmSwitch, networks.map(({ prefix }) => prefix)]);
+  return JSON.stringify([zone, router, routerId, vmSwitch, tenants, networks.map(({ prefix }) => prefix)]);
 }
 
-function buildSource({ sources, transits, verdict, cause, crossings }: DescribedPaths): TopologySource[] {
+/** @param intern returns the index of a list in `Topology.prefixLists` */
+function buildSource(
+  { sources, transits, labels, verdict, cause, crossings }: LabeledPaths,
+  intern: (prefixes: string[]) => number,
+): TopologySource[] {
   const listPorts = (end: "from" | "to") =>
     [...new Set(crossings.map((crossing) => crossing[end].port))].sort(compareNatural);
   return sources.slice(0, 1).map((first) => ({
     ...first,
     networkCount: sources.length,
+    ...(sources.length > 1 && { prefixList: intern(sources.map(({ prefix }) => prefix)) }),
     transits,
+    ...labels,
     verdict,
     cause,
     sendingPorts: listPorts("from"),

@@ -97,6 +97,8 @@ export interface TopologyPort extends TopologyElement, RouterIdentity {
   readonly active: PortGateway | null;
   /** The port's other gateways, highest priority first; null if the zone's databases are unavailable. */
   readonly standby: readonly PortGateway[] | null;
+  /** On a shared transit, the names of the port's tenant in `Topology.tenants`. The first has the port's state. */
+  readonly tenants?: readonly string[];
   /** Set by `addOwners`. */
   readonly owner?: ObjectOwner;
 }
@@ -113,15 +115,20 @@ export interface TransitDatapath extends TopologyElement {
   readonly fault?: { readonly state: HealthState; readonly text: string };
 }
 
-/** The health of a transit switch, a transit router, or a tenant that a route tag defines on a switch. */
-export interface TopologyTenant {
+/**
+ * The health of a transit switch, a transit router, or a tenant of a shared transit. A tenant that has a private
+ * transit and no tag is represented by that transit.
+ */
+export interface TopologyTenant extends TopologyElement {
   readonly kind: TransitDatapath["kind"];
-  /** SWITCH/TAG for a tenant by tag, and otherwise equal to `transit`. */
+  /** SWITCH/TAG, HUB/OWNER or HUB/ZONE/ROUTER for a tenant of a shared transit, and otherwise equal to `transit`. */
   readonly name: string;
   readonly transit: string;
-  /** The names of the ports of a tenant by tag. Other tenants have all ports of `transit`. */
+  /** The names of the tenant's ports on `transit`. Absent if it has all of them. */
   readonly ports?: readonly string[];
-  /** The verdict of a switch includes its tenants by tag. */
+  /** The names of the tenants that it is meant to reach, including its own. Absent unless it uses a shared transit. */
+  readonly partners?: readonly string[];
+  /** The verdict of a shared transit includes the tenants that are named after it. */
   readonly verdict: DeploymentVerdict;
   readonly causes: readonly TopologyCause[];
   readonly nextSteps: readonly NextStep[];
@@ -147,6 +154,8 @@ export interface TransitRoute {
    * switch.
    */
   readonly port: string | null;
+  /** On a shared transit, the name of the route's tenant, if it is known. */
+  readonly tenant?: string;
   readonly state: RouteState;
   /** Present if the route is an aggregate. */
   readonly isAggregate?: true;
@@ -168,14 +177,22 @@ export interface RuleChain {
 /** Networks of one router that the routers treat alike, with the paths that end there. */
 export interface TopologyDestination extends Omit<PathNetwork, "prefix">, RouterIdentity {
   readonly prefixes: readonly string[];
+  /** The names of the networks' tenant. Absent unless it uses a shared transit. */
+  readonly tenants?: readonly string[];
   readonly sources: readonly TopologySource[];
 }
 
 /** Networks of one router whose paths to a destination have the same verdict. `prefix` is the first of them. */
 export interface TopologySource extends PathNetwork, RouterIdentity {
   readonly networkCount: number;
+  /** Index into `Topology.prefixLists`. Present if there are several networks. */
+  readonly prefixList?: number;
   /** The transit switches and routers to which the paths are attributed. */
   readonly transits: readonly string[];
+  /** The names of the elements of `Topology.tenants` that have these paths. */
+  readonly tenants: readonly string[];
+  /** Set if the tenants at the ends are not meant to reach each other. `tenants` then has only the shared transits. */
+  readonly isUnintended?: true;
   readonly verdict: PathVerdict;
   /** A description of the most severe cause; null if the paths are reachable. */
   readonly cause: string | null;
@@ -239,6 +256,8 @@ export interface Topology extends Pick<StatusReport, "state"> {
   readonly networks: readonly TenantNetwork[];
   /** The result of `analyzeReachability`. */
   readonly destinations: readonly TopologyDestination[];
+  /** The networks of the sources in `destinations`. Sources that have the same networks share one list. */
+  readonly prefixLists: readonly (readonly string[])[];
   /** The command that traces a packet in this deployment, with the placeholders SOURCE and TARGET. */
   readonly traceCommand: readonly string[];
   readonly findings: readonly DoctorFinding[];

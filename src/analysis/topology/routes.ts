@@ -4,6 +4,8 @@ import { joinKey } from "#core/model/index";
 import { findAdvertisingPort } from "#core/model/routing/next-hops";
 import { ROUTE_ROUTER_KEY } from "#core/schema/keys/index";
 import { getOrCreate } from "#core/util/maps";
+import { findRouteTenant, findTransitTenants } from "#deployment/domains/tenants";
+import { getTenantSelection } from "#deployment/scope/selected-tenants";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { withMemoization } from "#deployment/state/deployment-state";
 import type { LearnResult, RuleResult } from "../explain/index.ts";
@@ -29,6 +31,7 @@ export function buildTransitRoutes(
 ): TopologyRoutes {
   const ruleChains = new RuleChainTable();
   const ports = new PortFinder(transits);
+  const selection = getTenantSelection(deployment);
   const routes = withMemoization(deployment, () => {
     const found: TransitRoute[] = [];
     for (const { advertisement, transitSwitch, route, learnResults } of listRoutePropagations(deployment)) {
@@ -39,7 +42,10 @@ export function buildTransitRoutes(
         (route && findAdvertisingPort(deployment.ic, route)?.logical_port) ??
         ports.findRouterPort(transitSwitch, zone, router) ??
         (routerId === undefined ? null : ports.findRouterPort(transitSwitch, zone, routerId));
-      if (!isShown(transitSwitch, port)) continue;
+      const share =
+        findTransitTenants(deployment, transitSwitch)?.ports.get(port ?? "") ??
+        (route && findRouteTenant(deployment, route));
+      if (!isShown(transitSwitch, port) || (share && selection?.excludesTenant(share))) continue;
       found.push({
         prefix,
         origin,
@@ -47,6 +53,7 @@ export function buildTransitRoutes(
         router: router ?? ROUTE_ROUTER_KEY.get(route) ?? null,
         transitSwitch,
         port,
+        ...(share && { tenant: share.tenantName }),
         state: getRouteState(advertisement),
         ...(isAggregate === undefined ? {} : { isAggregate }),
         ...(suppressedBy === undefined ? {} : { suppressedBy }),

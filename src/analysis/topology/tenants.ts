@@ -1,58 +1,78 @@
-import { joinKey } from "#core/model/index";
 import { groupByKeys, selectDistinct } from "#core/util/group-by";
 import { compareNatural } from "#core/util/natural-order";
-import type { TenantPort } from "#deployment/domains/tenants";
-import { listTenantPorts } from "#deployment/domains/tenants";
+import { listPartnerTenants } from "#deployment/domains/tenant-intent";
+import { findTenant, listTenantPorts } from "#deployment/domains/tenants";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import type { PathGroup, PathNetwork } from "../paths/paths.ts";
 import type { PathCounts } from "../paths/summary.ts";
 import { countByVerdict } from "../paths/summary.ts";
 import type { DeploymentStatus, TenantStatus } from "../status/health.ts";
 import { HEALTH_STATES } from "../status/health.ts";
 import { listNextSteps } from "../status/next-steps.ts";
 import { summarizeTenants } from "../status/verdict.ts";
-import type { TopologyTenant } from "./model.ts";
+import type { FindingIndex } from "./finding-index.ts";
+import type { PathVerdict, Topology, TopologyTenant } from "./model.ts";
+import { listTenantNames } from "./tenant-names.ts";
 
-/** Describes the health of each transit datapath and each tenant by tag, sorted by name. */
+/** Describes each transit datapath and each tenant of a shared transit, sorted by name. */
 export function buildTenants(
   deployment: DeploymentState,
   status: DeploymentStatus,
-  paths: readonly PathGroup[],
+  { transits, destinations }: Pick<Topology, "transits" | "destinations">,
+  findingIndex: FindingIndex,
 ): TopologyTenant[] {
-  const pathsByTransit = groupByKeys(paths, ({ transits }) => transits);
-  const pathsBySource = groupByKeys(paths, ({ sources }) => [getRouterKey(sources[0])]);
-  const selectPathsOf = (ports: readonly TenantPort[]) => {
-    const routers = new Set(
-      ports.map(({ zone, router }) =>
-        getRouterKey({
-          zone,
-          router: deployment.loadedZones.get(zone)?.view.nb.Logical_Router.get(router)?.name ?? null,
-        }),
-      ),
-    );
-    return [...routers]
-      .flatMap((router) => pathsBySource.get(router) ?? [])
-      .filter(({ destinations }) => routers.has(getRouterKey(destinations[0])));
-  };
+  const paths = destinations.flatMap(({ prefixes, sources }) =>
+    sources.map(({ tenants, verdict, networkCount }) => ({
+      tenants,
+      verdict,
+      count: networkCount * prefixes.length,
+    })),
+  );
+  const pathsByTenant = groupByKeys(paths, ({ tenants }) => tenants);
+  const transitsByName = groupByKeys(transits, ({ name }) => [name]);
+  const sharedPorts = groupByKeys(
+    transits.flatMap(({ ports }) => ports),
+    ({ tenants }) => tenants ?? [],
+  );
   const sorted = status.transits.toSorted((left, right) => compareNatural(left.name, right.name));
-  const tagsBySwitch = groupByKeys(sorted, ({ transit }) => [transit]);
-  return sorted.map((tenant) => {
-    const { kind, name, transit = name } = tenant;
-    const tags = kind === "transit-switch" ? tagsBySwitch.get(name) : undefined;
+  const shown = new Set(sorted.map(({ name }) => name));
+  const sharesByTransit = groupByKeys(sorted, ({ transit }) => [transit]);
+  return sorted.map((own): TopologyTenant => {
+    const { name, transit = name } = own;
+    const isRouter =
+      transit === name
+        ? own.kind === "transit-router"
+        : deployment.ic.icNbIndexes.transitRouterByName.has(transit);
+    const kind = isRouter ? "router" : "switch";
+    const datapath = transitsByName.get(transit)?.find((other) => other.kind === kind);
     const ports = transit === name ? undefined : listTenantPorts(deployment, { transit, tenantName: name });
-    const own = ports ? selectPathsOf(ports) : (pathsByTransit.get(transit) ?? []);
+    const tenant = ports ? ports[0]?.tenant : findTenant(deployment, { kind: `transit-${kind}`, name });
+    const partners = tenant?.ports.length && listPartnerTenants(deployment, tenant).flatMap(listTenantNames);
+    const findings = [
+      ...(ports
+        ? findingIndex.omitOtherTenants(datapath?.findings ?? [], [name])
+        : [datapath ?? [], datapath?.ports ?? []].flat().flatMap((element) => element.findings)),
+      ...(sharedPorts.get(name) ?? []).flatMap((port) => port.findings),
+    ];
     return {
-      kind: kind === "transit-router" ? "router" : "switch",
+      kind,
       name,
       transit,
       ...(ports && { ports: ports.map((port) => port.name).sort() }),
-      ...describeHealth(status, tags ?? [tenant], countByVerdict(own)),
+      ...(partners && { partners: partners.filter((other) => shown.has(other)).sort(compareNatural) }),
+      ...describeHealth(
+        status,
+        sharesByTransit.get(name) ?? [own],
+        countPaths(pathsByTenant.get(name) ?? []),
+      ),
+      findings: findingIndex.forTenant(name, findings),
     };
   });
 }
 
-function getRouterKey(end: Pick<PathNetwork, "zone" | "router"> | undefined): string {
-  return joinKey(end?.zone ?? "", end?.router ?? "");
+function countPaths(paths: readonly { readonly verdict: PathVerdict; readonly count: number }[]): PathCounts {
+  const counts = { ...countByVerdict([]) };
+  for (const { verdict, count } of paths) counts[verdict] += count;
+  return counts;
 }
 
 /** Uses the tenants' own texts and fixes, because `Topology.causes` combines the findings of several tenants. */

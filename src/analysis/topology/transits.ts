@@ -4,6 +4,7 @@ import { getNeutronRouterName, hasGatewayDrainRecord } from "#core/model/index";
 import { isPortInEveryZone } from "#core/model/transit/transit-ports";
 import type { PortBinding } from "#core/schema/ic-sb";
 import { getOrCreate } from "#core/util/maps";
+import { findTransitTenants } from "#deployment/domains/tenants";
 import { listDownGateways } from "#deployment/gateways/bypassed-gateways";
 import { listFailedComponents } from "#deployment/liveness/zone-components";
 import type { ResolvedTransitPort } from "#deployment/ports/resolved-ports";
@@ -14,6 +15,7 @@ import { findView } from "#deployment/state/deployment-state";
 import type { FindingIndex } from "./finding-index.ts";
 import type { PortGateway, TopologyPort, TransitDatapath } from "./model.ts";
 import { getRouterId } from "./router-ids.ts";
+import { listPortTenantNames } from "./tenant-names.ts";
 
 /**
  * Builds the transit switches, the transit routers and their ports. Objects that exist only in IC-SB are
@@ -95,6 +97,16 @@ function buildPort(
   });
   const others =
     view && behind?.routerPort ? listOtherGateways(resolvePortGateways(view, behind.routerPort)) : [];
+  const shared = findTransitTenants(deployment, port.transit)?.ports.get(name);
+  const tenants = shared && listPortTenantNames(deployment, shared);
+  const findings = findingIndex.forPort(
+    zone?.name ?? "",
+    binding._uuid,
+    port.declaration?._uuid,
+    view?.nbIndexes.switchPortByName.get(name)?._uuid,
+    behind?.routerPort?._uuid,
+    behind?.router?._uuid,
+  );
   return {
     name,
     zone: zone?.name ?? "",
@@ -112,13 +124,7 @@ function buildPort(
       view === undefined
         ? null
         : others.map(({ chassis }) => describe(chassis, view.icSbIndexes.gatewayByName.has(chassis))),
-    findings: findingIndex.forPort(
-      zone?.name ?? "",
-      binding._uuid,
-      port.declaration?._uuid,
-      view?.nbIndexes.switchPortByName.get(name)?._uuid,
-      behind?.routerPort?._uuid,
-      behind?.router?._uuid,
-    ),
+    ...(tenants && { tenants }),
+    findings: tenants ? findingIndex.omitOtherTenants(findings, tenants) : findings,
   };
 }

@@ -10,24 +10,28 @@ import { renderFindingsBadge, renderLink } from "./link.ts";
 import type { HtmlTableColumn } from "./table.ts";
 import { renderHtmlTable } from "./table.ts";
 
+const ZONE_COLUMN: HtmlTableColumn<AttachedPort> = {
+  title: "Zone",
+  cell: ({ port: { zone } }) => renderLink({ view: "zone", zone }, zone),
+};
+
+const TRANSIT_COLUMN: HtmlTableColumn<AttachedPort> = {
+  title: "Attached to",
+  cell: ({ transit }) => renderLink(getTransitLocation(transit), transit.name),
+};
+
 /**
  * Renders a table of transit ports. `common` is the name of a property that has the same value in all rows.
- * The column for that property is omitted.
+ * The column for that property is omitted. With null, the table has both columns.
  */
 export function renderPortTable(
   index: TopologyIndex,
   ports: readonly AttachedPort[],
-  common: "transit" | "zone",
+  common: "transit" | "zone" | null,
 ): HTMLElement {
-  const scopeColumn: HtmlTableColumn<AttachedPort> =
-    common === "transit"
-      ? { title: "Zone", cell: ({ port: { zone } }) => renderLink({ view: "zone", zone }, zone) }
-      : {
-          title: "Attached to",
-          cell: ({ transit }) => renderLink(getTransitLocation(transit), transit.name),
-        };
   const columns: HtmlTableColumn<AttachedPort>[] = [
-    scopeColumn,
+    ...(common === "zone" ? [] : [ZONE_COLUMN]),
+    ...(common === "transit" ? [] : [TRANSIT_COLUMN]),
     {
       title: "Router",
       cell: (attached) => [

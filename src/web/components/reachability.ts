@@ -1,4 +1,4 @@
-/** Shows the verdicts of the paths between zones. */
+/** Shows the verdicts of paths. */
 
 import type { PathVerdict, Topology, TopologyDestination } from "#analysis/topology/model";
 import { describeRouter } from "#analysis/topology/model";
@@ -6,11 +6,13 @@ import { formatVerdict, VERDICT_ORDER } from "#analysis/topology/path-verdicts";
 import { groupByKeys } from "#core/util/group-by";
 import type { VerdictCounts } from "../model/paths.ts";
 import { countVerdicts } from "../model/paths.ts";
+import type { ZoneRouter } from "../model/topology-index.ts";
 import { getRouterLocation } from "../model/topology-index.ts";
 import type { IconName } from "../util/dom.ts";
 import { h, icon } from "../util/dom.ts";
 import { formatQuantity } from "../util/format.ts";
 import { renderLink } from "./link.ts";
+import { renderNameList } from "./name-list.ts";
 import { renderHtmlTable } from "./table.ts";
 
 const VERDICT_STYLES: Readonly<Record<PathVerdict, readonly [icon: IconName, className: string]>> = {
@@ -64,6 +66,7 @@ export function renderReachabilityMatrix({ zones, destinations }: Topology): HTM
 
 /** Renders the verdict and the cause for each source of the destinations, failures first. Returns null if there is no path. */
 export function renderPathTable(
+  { prefixLists }: Topology,
   title: string,
   destinations: readonly TopologyDestination[],
 ): HTMLElement | null {
@@ -72,21 +75,13 @@ export function renderPathTable(
     .sort((a, b) => rankFailuresFirst(a.source.verdict) - rankFailuresFirst(b.source.verdict));
   if (rows.length === 0) return null;
   return renderHtmlTable(title, rows, [
+    { title: "From", cell: ({ source }) => renderRouter(source) },
     {
-      title: "Router",
-      cell: ({ source }) => {
-        const target = getRouterLocation(source);
-        return target === null
-          ? source.zone
-          : renderLink(target, `${source.zone} / ${describeRouter(source)}`);
-      },
+      title: "Source",
+      cell: ({ source }) => renderNameList(prefixLists[source.prefixList ?? -1] ?? [source.prefix], 1),
     },
-    { title: "From", cell: ({ source }) => formatNetworks(source.prefix, source.networkCount) },
-    {
-      title: "To",
-      cell: ({ destination: { zone, prefixes } }) =>
-        `${formatNetworks(prefixes[0] ?? "", prefixes.length)} in ${zone}`,
-    },
+    { title: "To", cell: ({ destination }) => renderRouter(destination) },
+    { title: "Destination", cell: ({ destination }) => renderNameList(destination.prefixes, 1) },
     { title: "Verdict", cell: ({ source }) => renderVerdict(source.verdict, formatVerdict(source.verdict)) },
     { title: "Cause", cell: ({ source }) => source.cause },
   ]);
@@ -103,6 +98,7 @@ function renderVerdict(verdict: PathVerdict, label: string): HTMLElement {
   return h("span", { class: `state ${className}` }, icon(name), label);
 }
 
-function formatNetworks(first: string, count: number): string {
-  return count === 1 ? first : `${first} and ${count - 1} more`;
+function renderRouter(end: ZoneRouter): HTMLElement | string {
+  const target = getRouterLocation(end);
+  return target === null ? end.zone : renderLink(target, `${end.zone} / ${describeRouter(end)}`);
 }

@@ -2,6 +2,7 @@
 import type { RouteState, TransitRoute } from "#analysis/topology/model";
 import { describeRouter } from "#analysis/topology/model";
 import { networkKey } from "#core/net/prefix";
+import { getRouteTenant } from "../model/tenants.ts";
 import type { IncomingRoute, TopologyIndex } from "../model/topology-index.ts";
 import type { Child, IconName } from "../util/dom.ts";
 import { h, icon } from "../util/dom.ts";
@@ -34,33 +35,38 @@ export function renderRouteState(
   return [h("span", { class: `state ${state}` }, icon(STATE_ICONS[state]), `${state}${why}`)];
 }
 
-function renderPrefixLink(index: TopologyIndex, route: TransitRoute): HTMLElement {
+function renderPrefixLink(route: TransitRoute): HTMLElement {
   const prefix = networkKey(route.prefix);
-  return renderLink({ view: "route", prefix, tenant: index.getTenantName(route) }, prefix);
+  return renderLink({ view: "route", prefix, tenant: getRouteTenant(route) }, prefix);
 }
 
 /**
  * Renders a table of outgoing routes. Returns null if there are no routes.
  *
- * @param common a property that has the same value for all routes. The column for that property is omitted.
+ * @param common a property that has the same value for all routes, or null. The column for that property is omitted.
  */
 export function renderOutgoingRoutes(
   index: TopologyIndex,
   routes: readonly TransitRoute[],
-  common: "transit" | "zone" | "router",
+  common: "transit" | "zone" | "router" | null,
   title = "Outgoing routes",
 ): HTMLElement | null {
   if (routes.length === 0) return null;
   const nameRouter = ({ router, port }: TransitRoute) =>
     describeRouter({ router, routerId: index.ports.get(port ?? "")?.port.routerId });
-  const scopeColumns: Readonly<Record<typeof common, readonly HtmlTableColumn<TransitRoute>[]>> = {
-    transit: [{ title: "From", cell: (route) => `${route.zone} / ${nameRouter(route) ?? "?"}` }],
-    zone: [{ title: "Router", cell: nameRouter }, TRANSIT_SWITCH_COLUMN],
-    router: [TRANSIT_SWITCH_COLUMN],
+  const from = {
+    title: "From",
+    cell: (route: TransitRoute) => `${route.zone} / ${nameRouter(route) ?? "?"}`,
   };
+  const scopeColumns: Readonly<Record<NonNullable<typeof common>, readonly HtmlTableColumn<TransitRoute>[]>> =
+    {
+      transit: [from],
+      zone: [{ title: "Router", cell: nameRouter }, TRANSIT_SWITCH_COLUMN],
+      router: [TRANSIT_SWITCH_COLUMN],
+    };
   return renderHtmlTable(title, routes, [
-    { title: "Prefix", cell: (route) => renderPrefixLink(index, route) },
-    ...scopeColumns[common],
+    { title: "Prefix", cell: (route) => renderPrefixLink(route) },
+    ...(common === null ? [from, TRANSIT_SWITCH_COLUMN] : scopeColumns[common]),
     {
       title: "State",
       cell: ({ state, ruleChain: evaluationIndex }) => renderRouteState(index, state, evaluationIndex),
@@ -85,7 +91,7 @@ export function renderIncomingRoutes(
     cell: ({ port }) => describeRouter(index.ports.get(port)?.port ?? { router: null }) ?? port,
   };
   return renderHtmlTable("Incoming routes", routes, [
-    { title: "Prefix", cell: ({ route }) => renderPrefixLink(index, route) },
+    { title: "Prefix", cell: ({ route }) => renderPrefixLink(route) },
     { title: "From", cell: ({ route: { zone } }) => renderLink({ view: "zone", zone }, zone) },
     { title: "Transit switch", cell: ({ route }) => TRANSIT_SWITCH_COLUMN.cell(route) },
     ...(common === "zone" ? [into] : []),

@@ -148,13 +148,15 @@ export class SearchBox {
     const step = steps[event.key];
     if (step !== undefined) {
       event.preventDefault();
+      this.#opensFirstResult = false;
       const rows = this.#list.children;
       this.#selectedIndex = rows.length === 0 ? 0 : (this.#selectedIndex + step + rows.length) % rows.length;
       this.#highlightSelection();
       rows[this.#selectedIndex]?.scrollIntoView({ block: "nearest" });
     } else if (event.key === "Enter") {
-      this.#opensFirstResult = this.#results.length === 0 && this.#vms?.result === "pending";
-      this.#activateRow(this.#selectedIndex);
+      // A VM can match better than the results that are already shown.
+      this.#opensFirstResult = this.#selectedIndex === 0 && this.#vms?.result === "pending";
+      if (!this.#opensFirstResult) this.#activateRow(this.#selectedIndex);
     } else if (event.key === "Escape") {
       event.stopPropagation();
       this.#clear();

@@ -2,11 +2,12 @@
 
 import type { HealthState, TenantNetwork, Topology, TopologyDestination } from "#analysis/topology/model";
 import type { Prefix } from "#core/net/prefix";
-import { formatSupernet } from "#core/net/prefix";
+import { formatSupernet, parsePrefix, prefixContains } from "#core/net/prefix";
 import { groupByKeys } from "#core/util/group-by";
 import { compareNatural } from "#core/util/natural-order";
 import type { VerdictCounts } from "./paths.ts";
 import { countVerdicts } from "./paths.ts";
+import { selectTenantPaths } from "./tenants.ts";
 import type { ViewLocation } from "./view-location.ts";
 
 /** The verdicts of the paths to a network or a prefix, and the worst state of its tenants. */
@@ -54,6 +55,14 @@ export class NetworkIndex {
     );
   }
 
+  /** Lists the networks of all tenants that are more specific than a prefix, and within it. */
+  listContained(outer: Prefix): TenantNetwork[] {
+    return [...this.#byPrefix].flatMap(([text, networks]) => {
+      const inner = parsePrefix(text);
+      return inner !== null && inner.length > outer.length && prefixContains(outer, inner) ? networks : [];
+    });
+  }
+
   /**
    * Finds the most specific networks of each tenant that contain a prefix, sorted by tenant. An address on a
    * stretched switch does not hide its subnet, because it has only the layer 2 paths.
@@ -76,13 +85,12 @@ export class NetworkIndex {
 
   /** Selects the paths that end at a network. */
   selectPaths(network: TenantNetwork): TopologyDestination[] {
-    return (this.#destinations.get(getEndKey(network, network.prefix)) ?? []).flatMap((destination) => {
-      // The routers of two tenants can have the same name and the same prefix.
-      const sources = destination.sources.filter(({ transits }) =>
-        transits.some((name) => network.transits.includes(name)),
-      );
-      return sources.length === 0 ? [] : { ...destination, prefixes: [network.prefix], sources };
-    });
+    const destinations = this.#destinations.get(getEndKey(network, network.prefix)) ?? [];
+    // The routers of two tenants can have the same name and the same prefix.
+    return selectTenantPaths(destinations, network.tenants).map((destination) => ({
+      ...destination,
+      prefixes: [network.prefix],
+    }));
   }
 
   /** Summarizes some paths of the named tenants. A tenant that the monitor has not evaluated is unknown. */

@@ -5,8 +5,7 @@ import { groupByKeys } from "#core/util/group-by";
 import type { NetworkIndex, PrefixHealth } from "./networks.ts";
 import { compareTenants, formatOwner, getNetworkLocation, rankHealth } from "./networks.ts";
 import { findDestinations } from "./paths.ts";
-import type { TenantScope } from "./tenants.ts";
-import { selectTenantPaths } from "./tenants.ts";
+import { getRouteTenant, selectTenantPaths } from "./tenants.ts";
 import type { TopologyIndex } from "./topology-index.ts";
 import type { ViewLocation } from "./view-location.ts";
 
@@ -23,7 +22,7 @@ export interface PrefixUse {
 export function listPrefixUses(index: TopologyIndex, networks: NetworkIndex, prefix: string): PrefixUse[] {
   const own = networks.getNetworks(prefix);
   const covered = new Set(own.flatMap(({ tenants, transits }) => [...tenants, ...transits]));
-  const routes = groupByKeys(index.getRoutesToNetwork(prefix), (route) => [index.getTenantName(route)]);
+  const routes = groupByKeys(index.getRoutesToNetwork(prefix), (route) => [getRouteTenant(route)]);
   return [
     ...own.map((network) => ({
       tenants: network.tenants,
@@ -38,10 +37,7 @@ export function listPrefixUses(index: TopologyIndex, networks: NetworkIndex, pre
           tenants: [tenant],
           owners: [...new Set(tenantRoutes.map(formatOwner))],
           target: { view: "route", prefix, tenant },
-          health: networks.getHealth(
-            [tenant],
-            findRoutePaths(index, prefix, tenantRoutes, findTenantScope(index, tenant)),
-          ),
+          health: networks.getHealth([tenant], findRoutePaths(index, prefix, tenantRoutes)),
         }),
       ),
   ].sort((a, b) => rankHealth(a.health) - rankHealth(b.health) || compareTenants(a, b));
@@ -52,21 +48,15 @@ export function countTenants(uses: readonly PrefixUse[]): number {
   return new Set(uses.map(({ tenants }) => tenants.join())).size;
 }
 
-/** Finds the paths that some routes to a prefix carry, within one tenant or within all. */
+/** Finds the paths that some routes to a prefix carry. They end in the tenants of the routes. */
 export function findRoutePaths(
-  index: TopologyIndex,
+  { topology }: TopologyIndex,
   prefix: string,
   routes: readonly TransitRoute[],
-  tenant: TenantScope | null,
 ): TopologyDestination[] {
-  return findDestinations(
-    tenant === null ? index.topology.destinations : selectTenantPaths(index, tenant),
-    prefix,
-    routes,
+  const names = [...new Set(routes.map(getRouteTenant))];
+  const own = topology.destinations.filter(
+    ({ tenants }) => tenants?.some((name) => names.includes(name)) ?? true,
   );
-}
-
-/** Returns the scope of a transit switch or a tenant by tag, even if the monitor has not evaluated it yet. */
-export function findTenantScope(index: TopologyIndex, name: string): TenantScope {
-  return index.findTenant("switch", name) ?? { transit: name };
+  return findDestinations(selectTenantPaths(own, names), prefix, routes);
 }

@@ -51,7 +51,7 @@ export class TopologySearch {
 
   /**
    * Returns all matches: exact ones first, and failures first among equals. An address matches the most specific
-   * network of each tenant, and never a route.
+   * network of each tenant, and never a default route or an aggregate. A prefix also matches the networks within it.
    *
    * @param vms the VM ports that the monitor has found for the query
    */
@@ -80,9 +80,11 @@ export class TopologySearch {
     const covering = networks
       .findLongestMatches(prefix, zone)
       .map((network) => createNetworkEntry(network, host));
+    const contained = host === undefined ? networks.listContained(prefix) : [];
     return this.#sort([
       ...exact.map((entry) => ({ entry, rank: EXACT_RANK })),
       ...covering.map((entry) => ({ entry, rank: EXACT_RANK + 1 })),
+      ...contained.map((network) => ({ entry: createNetworkEntry(network), rank: EXACT_RANK + 2 })),
     ]).filter((result) => zone === undefined || result.zone === zone);
   }
 

@@ -48,7 +48,7 @@ export class TopologyIndex {
   readonly #byZone: ReadonlyMap<string, readonly AttachedPort[]>;
   readonly #routesByPort: ReadonlyMap<string, readonly TransitRoute[]>;
   readonly getTransitState: ReturnType<typeof indexTransitStates>;
-  readonly #tagTenantsByPort: ReadonlyMap<string, readonly TopologyTenant[]>;
+  readonly #tenantsByName: ReadonlyMap<string, readonly TopologyTenant[]>;
   #routesByNetwork: ReadonlyMap<string, readonly TransitRoute[]> | null = null;
 
   constructor(topology: Topology) {
@@ -62,7 +62,7 @@ export class TopologyIndex {
     this.#byZone = groupByKeys(attached, ({ port }) => [port.zone]);
     this.#routesByPort = groupByKeys(routes, ({ port }) => [port ?? ""]);
     this.getTransitState = indexTransitStates(tenants);
-    this.#tagTenantsByPort = groupByKeys(tenants, ({ ports }) => ports ?? []);
+    this.#tenantsByName = groupByKeys(tenants, ({ name }) => [name]);
   }
 
   /**
@@ -82,18 +82,36 @@ export class TopologyIndex {
     return this.topology.transits.find((transit) => transit.kind === kind && transit.name === name);
   }
 
-  findTenant(kind: TopologyTenant["kind"], name: string): TopologyTenant | undefined {
-    return this.topology.tenants.find((tenant) => tenant.kind === kind && tenant.name === name);
+  /** @param kind needed only because a transit switch and a transit router can have the same name */
+  findTenant(name: string, kind?: TopologyTenant["kind"]): TopologyTenant | undefined {
+    return this.#tenantsByName.get(name)?.find((tenant) => kind === undefined || tenant.kind === kind);
+  }
+
+  /** Lists the ports that a tenant has on shared transits. */
+  getSharedPorts(tenant: string): AttachedPort[] {
+    return [...this.ports.values()].filter(({ port }) => port.tenants?.includes(tenant));
+  }
+
+  /** Checks whether the tenants of two ports are meant to reach each other. That is assumed if either is unknown. */
+  arePartners(port: string | null, other: string | null): boolean {
+    const [own, peer] = [port, other].map((name) => this.ports.get(name ?? "")?.port.tenants?.[0]);
+    if (own === undefined || peer === undefined) return true;
+    return this.findTenant(own)?.partners?.includes(peer) ?? true;
+  }
+
+  /** Lists the results of a route, except that it is not learned by a tenant that is not meant to reach it. */
+  getOutcomes({ outcomes, port }: TransitRoute): TransitRoute["outcomes"] {
+    return outcomes.flatMap((outcome) => {
+      const ports = outcome.ports.filter(
+        (name) => outcome.state === "learned" || this.arePartners(name, port),
+      );
+      return ports.length === 0 ? [] : { ...outcome, ports };
+    });
   }
 
   /** Returns a label for a drawing, such as "ts1 (failed)". A healthy transit datapath has only its name. */
   labelTransit(transit: TransitDatapath): DrawingLabel {
     return labelWithState(transit.name, this.getTransitState(transit));
-  }
-
-  /** Returns the name of the tenant by tag that a route belongs to, or else that of its transit switch. */
-  getTenantName({ port, transitSwitch }: TransitRoute): string {
-    return this.#tagTenantsByPort.get(port ?? "")?.[0]?.name ?? transitSwitch;
   }
 
   /** @param router a result of `getRouterReference` */
@@ -114,21 +132,26 @@ export class TopologyIndex {
     );
   }
 
-  /** Returns the paths that start or end at a router. */
+  /** Returns the paths that start or end at a router, except those that belong only to a shared transit. */
   getRouterPaths(zone: string, router: string): TopologyDestination[] {
     const isOwn = (end: ZoneRouter) => end.zone === zone && getRouterReference(end) === router;
     return this.topology.destinations.flatMap((destination) => {
-      const sources = isOwn(destination) ? destination.sources : destination.sources.filter(isOwn);
+      const sources = destination.sources.filter(
+        (source) => (isOwn(destination) || isOwn(source)) && !source.isUnintended,
+      );
       return sources.length === 0 ? [] : { ...destination, sources };
     });
   }
 
-  /** Returns the other ports that are on the same transit switches or transit routers as `ports`. */
+  /** Returns the other ports on the transit switches and transit routers of `ports` that these are meant to reach. */
   getPeerPorts(ports: readonly AttachedPort[]): AttachedPort[] {
     const own = new Set(ports.map(({ port }) => port));
-    const transits = new Set(ports.map(({ transit }) => transit));
-    return [...transits].flatMap((transit) =>
-      transit.ports.flatMap((port) => (own.has(port) ? [] : [{ port, transit }])),
+    return [...groupByKeys(ports, ({ transit }) => [transit])].flatMap(([transit, attached]) =>
+      transit.ports
+        .filter(
+          (peer) => !own.has(peer) && attached.some(({ port }) => this.arePartners(port.name, peer.name)),
+        )
+        .map((port) => ({ port, transit })),
     );
   }
 
@@ -177,7 +200,7 @@ export class TopologyIndex {
     const found: IncomingRoute[] = [];
     for (const route of this.topology.routes) {
       if (!switches.has(route.transitSwitch)) continue;
-      for (const outcome of route.outcomes)
+      for (const outcome of this.getOutcomes(route))
         for (const port of outcome.ports) if (names.has(port)) found.push({ route, outcome, port });
     }
     return found;

@@ -42,7 +42,7 @@ export function buildRouterView(index: TopologyIndex, zone: string, router: stri
     sections: [
       renderFindings(index.getFindings(...ports.map(({ port }) => port)), "Findings", { nextSteps: [] }),
       first === undefined ? null : renderPortTable(index, ports, "zone"),
-      renderPathTable("Paths", paths),
+      renderPathTable(index.topology, "Paths", paths),
       renderOutgoingRoutes(index, index.getOutgoingRoutes(ports), "router"),
       renderIncomingRoutes(index, index.getIncomingRoutes(ports), "router"),
     ],
@@ -78,7 +78,7 @@ function buildRouterChoice(
     title: name,
     facts,
     diagram: null,
-    sections: [table, renderPathTable("Paths", paths)],
+    sections: [table, renderPathTable(index.topology, "Paths", paths)],
   };
 }
 

@@ -1,12 +1,14 @@
 import type { TenantNetwork, Topology, TransitRoute } from "#analysis/topology/model";
-import { networkKey, parseAddress } from "#core/net/prefix";
+import { networkKey } from "#core/net/prefix";
 import { renderCommand } from "../components/command.ts";
 import { renderLink } from "../components/link.ts";
 import { renderPrefixHealth } from "../components/prefix-health.ts";
 import { renderPathTable } from "../components/reachability.ts";
 import { formatOwner, getOwnerName, NetworkIndex } from "../model/networks.ts";
+import { getRouteTenant } from "../model/tenants.ts";
 import type { TopologyIndex } from "../model/topology-index.ts";
 import { getTransitLocation } from "../model/topology-index.ts";
+import { listTraceCommands } from "../model/trace-commands.ts";
 import type { NetworkLocation } from "../model/view-location.ts";
 import { h } from "../util/dom.ts";
 import { buildRouteDetails, renderOtherTenantsLink } from "./route.ts";
@@ -23,8 +25,8 @@ export function buildNetworkView(index: TopologyIndex, target: NetworkLocation):
   if (network === undefined) return buildNotFoundView(index.topology, `network ${prefix} in ${zone}`);
   const paths = networks.selectPaths(network);
   const tenants = index.topology.tenants.filter(({ name }) => network.tenants.includes(name));
-  const routes = index.getRoutesToNetwork(network.prefix).filter((route) => isRouteOf(index, network, route));
-  const { diagram, sections } = buildRouteDetails(index, network.prefix, routes, paths, tenants);
+  const routes = index.getRoutesToNetwork(network.prefix).filter((route) => isRouteOf(network, route));
+  const { diagram, sections } = buildRouteDetails(index, network.prefix, routes, paths);
   return {
     kind: "Network",
     title: network.prefix,
@@ -36,44 +38,33 @@ export function buildNetworkView(index: TopologyIndex, target: NetworkLocation):
     ],
     diagram,
     sections: [
-      renderTraceCommand(index.topology, network, host),
-      renderPathTable(`Reachability of ${network.prefix}`, paths),
+      renderTraceCommands(index.topology, network, host),
+      renderPathTable(index.topology, `Reachability of ${network.prefix}`, paths),
       ...sections,
     ],
   };
 }
 
 /** Checks whether a route belongs to a network's zone and tenant. A router nearer to the transit switch can have it. */
-function isRouteOf(
-  index: TopologyIndex,
-  { zone, transits, tenants }: TenantNetwork,
-  route: TransitRoute,
-): boolean {
-  const tenant = index.getTenantName(route);
+function isRouteOf({ zone, transits, tenants }: TenantNetwork, route: TransitRoute): boolean {
+  const tenant = getRouteTenant(route);
   return route.zone === zone && (tenants.includes(tenant) || transits.includes(tenant));
 }
 
-function renderTraceCommand(
+function renderTraceCommands(
   { traceCommand }: Topology,
-  { zone }: TenantNetwork,
+  network: TenantNetwork,
   host: string | undefined,
 ): HTMLElement {
-  const placeholders = host === undefined ? ["SOURCE", "VM"] : ["SOURCE"];
-  // `trace` accepts a zone only before a port, and no port may have the address.
-  const target = host !== undefined && parseAddress(host) !== null ? host : `${zone}/${host ?? "VM"}`;
+  const text =
+    network.kind === "service"
+      ? "To test this address, replace SOURCE with a VM port of the same tenant:"
+      : "These verdicts apply to the network. A VM can still be down, or its security groups can drop the traffic. " +
+        "To test a VM, replace SOURCE with a VM port of the same tenant:";
   return h(
     "section",
     { class: "trace" },
-    h(
-      "p",
-      {},
-      "These verdicts apply to the network. A VM can still be down, or its security groups can drop the traffic. " +
-        "To test a VM, replace SOURCE with a VM port of the same tenant:",
-    ),
-    renderCommand({
-      zone: null,
-      argv: traceCommand.map((word) => (word === "TARGET" ? target : word)),
-      placeholders,
-    }),
+    h("p", {}, text),
+    ...listTraceCommands(traceCommand, network, host).map(renderCommand),
   );
 }

@@ -4,12 +4,13 @@ import type { TopologyIndex } from "../model/topology-index.ts";
 import type { WebView } from "./view.ts";
 
 /** Builds the view that lists the paths of all tenants, with the failures first. */
-export function buildPathsView({ topology: { destinations } }: TopologyIndex): WebView {
+export function buildPathsView({ topology }: TopologyIndex): WebView {
+  const { destinations } = topology;
   return {
     kind: "Reachability",
     title: "Paths between zones",
     facts: describeVerdicts(countVerdicts(destinations)),
     diagram: null,
-    sections: [renderPathTable("Paths", destinations)],
+    sections: [renderPathTable(topology, "Paths", destinations)],
   };
 }

@@ -1,7 +1,7 @@
 import type { TopologyDestination, TransitRoute } from "#analysis/topology/model";
 import { networkKey } from "#core/net/prefix";
-import { formatNameList } from "#core/util/summarize-names";
 import { renderLink } from "../components/link.ts";
+import { renderNameList } from "../components/name-list.ts";
 import { renderPrefixHealth } from "../components/prefix-health.ts";
 import { describeVerdicts, renderPathTable } from "../components/reachability.ts";
 import { renderOutgoingRoutes, renderRouteState } from "../components/route-table.ts";
@@ -12,9 +12,8 @@ import { createLinkStatusLookup } from "../model/link-status.ts";
 import { NetworkIndex } from "../model/networks.ts";
 import { countVerdicts } from "../model/paths.ts";
 import type { PrefixUse } from "../model/prefix-tenants.ts";
-import { countTenants, findRoutePaths, findTenantScope, listPrefixUses } from "../model/prefix-tenants.ts";
-import type { TenantScope } from "../model/tenants.ts";
-import { hasPort, hasRoute } from "../model/tenants.ts";
+import { countTenants, findRoutePaths, listPrefixUses } from "../model/prefix-tenants.ts";
+import { getRouteTenant } from "../model/tenants.ts";
 import type { AttachedPort, TopologyIndex } from "../model/topology-index.ts";
 import { formatRouterName } from "../model/topology-index.ts";
 import { h } from "../util/dom.ts";
@@ -25,14 +24,17 @@ import { buildNotFoundView } from "./view.ts";
 /**
  * Builds the view of the routes to a prefix. If several tenants use the prefix and none is selected, it lists them.
  *
- * @param tenantName restricts the view to a transit switch or a tenant by tag
+ * @param tenantName restricts the view to a tenant
  */
 export function buildRouteView(index: TopologyIndex, prefix: string, tenantName?: string): WebView {
   const network = networkKey(prefix);
   const networks = new NetworkIndex(index.topology);
-  const tenant = tenantName === undefined ? null : findTenantScope(index, tenantName);
-  const isShown = (route: TransitRoute) => tenant === null || hasRoute(tenant, route);
-  const routes = index.getRoutesToNetwork(network).filter(isShown);
+  const all = index.getRoutesToNetwork(network);
+  const own = all.filter((route) => getRouteTenant(route) === tenantName);
+  // A link can be older than the division of its switch into tenants.
+  const isShared = own.length === 0 && all.some(({ transitSwitch }) => transitSwitch === tenantName);
+  const tenant = isShared ? null : (tenantName ?? null);
+  const routes = tenant === null ? all : own;
   const uses = tenant === null ? listPrefixUses(index, networks, network) : [];
   if (countTenants(uses) > 1 || (uses.length > 0 && routes.length === 0))
     return buildTenantList(network, uses);
@@ -41,17 +43,14 @@ export function buildRouteView(index: TopologyIndex, prefix: string, tenantName?
     ? undefined
     : routes.find(({ suppressedBy }) => suppressedBy)?.suppressedBy;
   const isAggregate = routes.some((route) => route.isAggregate);
+  const tenants = new Set(routes.map(getRouteTenant));
   const contributors = isAggregate
-    ? index.topology.routes.filter(({ suppressedBy }) => suppressedBy === network).filter(isShown)
+    ? index.topology.routes.filter(
+        (route) => route.suppressedBy === network && tenants.has(getRouteTenant(route)),
+      )
     : [];
-  const paths = findRoutePaths(index, network, routes, tenant);
-  const { nexthops, diagram, sections } = buildRouteDetails(
-    index,
-    network,
-    routes,
-    paths,
-    tenant ? [tenant] : [],
-  );
+  const paths = findRoutePaths(index, network, routes);
+  const { nexthops, diagram, sections } = buildRouteDetails(index, network, routes, paths);
   return {
     kind: "Route",
     title: network,
@@ -64,7 +63,7 @@ export function buildRouteView(index: TopologyIndex, prefix: string, tenantName?
     ],
     diagram,
     sections: [
-      renderPathTable(`Reachability of ${network}`, paths),
+      renderPathTable(index.topology, `Reachability of ${network}`, paths),
       renderOutgoingRoutes(index, contributors, "transit", "Contributors"),
       ...sections,
     ],
@@ -73,9 +72,12 @@ export function buildRouteView(index: TopologyIndex, prefix: string, tenantName?
 
 function buildTenantList(prefix: string, uses: readonly PrefixUse[]): WebView {
   const table = renderHtmlTable("Tenants", uses, [
-    { title: "Tenant", cell: ({ target, tenants }) => renderLink(target, formatNameList(tenants)) },
+    {
+      title: "Tenant",
+      cell: ({ target, tenants }) => renderNameList(tenants.map((name) => renderLink(target, name))),
+    },
     { title: "State", cell: ({ health }) => health.tenantState },
-    { title: "Router", cell: ({ owners }) => formatNameList(owners) },
+    { title: "Router", cell: ({ owners }) => renderNameList(owners) },
     { title: "Paths", cell: ({ health }) => renderPrefixHealth(health) },
   ]);
   const facts = [
@@ -97,29 +99,20 @@ export function renderOtherTenantsLink(
     : [];
 }
 
-/**
- * Builds the diagram and the rule evaluation of some routes to a network, and of the aggregates that replace them.
- *
- * @param tenants the tenants whose ports the diagram shows on their switches. Other switches show all ports.
- */
+/** Builds the diagram and the rule evaluation of some routes to a network, and of the aggregates that replace them. */
 export function buildRouteDetails(
   index: TopologyIndex,
   network: string,
   routes: readonly TransitRoute[],
   paths: readonly TopologyDestination[],
-  tenants: readonly TenantScope[],
 ): Pick<WebView, "diagram" | "sections"> & { readonly nexthops: readonly AttachedPort[] } {
   const all = [...routes, ...new Set(routes.flatMap((route) => findAggregates(index, route)))];
   const nexthops = [...index.ports.values()].filter(({ port }) =>
     all.some((route) => route.port === port.name),
   );
-  const isShown = ({ port, transit }: AttachedPort) => {
-    const own = tenants.filter((tenant) => tenant.transit === transit.name);
-    return own.length === 0 || own.some((tenant) => hasPort(tenant, port.name));
-  };
   const sides = {
     left: nexthops,
-    right: index.getPeerPorts(nexthops).filter(isShown),
+    right: index.getPeerPorts(nexthops),
     getLinkStatus: createLinkStatusLookup(
       index,
       paths.flatMap(({ sources }) => sources),
@@ -153,9 +146,9 @@ function describeNexthops(nexthops: readonly AttachedPort[]): string {
  * are expanded.
  */
 function renderRouteExplanation(index: TopologyIndex, route: TransitRoute): HTMLElement {
-  const { zone, router, transitSwitch, state, prefix, outcomes } = route;
+  const { zone, router, transitSwitch, state, prefix } = route;
   const step = (
-    title: string,
+    title: Node | string,
     evaluationIndex: number | null,
     zones: readonly string[],
     isOpen: boolean,
@@ -187,8 +180,8 @@ function renderRouteExplanation(index: TopologyIndex, route: TransitRoute): HTML
       state !== "advertised" && state !== "aggregated",
       renderRouteState(index, state, route.ruleChain),
     ),
-    ...outcomes.map((outcome) => {
-      const title = `Learning at ${formatNameList(formatRouters(outcome.ports))}`;
+    ...index.getOutcomes(route).map((outcome) => {
+      const title = h("span", {}, "Learning at ", renderNameList(formatRouters(outcome.ports)));
       return step(
         title,
         outcome.ruleChain,

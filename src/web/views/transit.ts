@@ -8,34 +8,42 @@ import { renderSummary } from "../components/summary.ts";
 import { renderHtmlTable } from "../components/table.ts";
 import { GraphDiagram } from "../draw/diagram.ts";
 import { countVerdicts } from "../model/paths.ts";
-import { hasPort, selectTenantPaths } from "../model/tenants.ts";
+import { selectTenantPaths } from "../model/tenants.ts";
 import type { TopologyIndex } from "../model/topology-index.ts";
 import { getTransitLocation } from "../model/topology-index.ts";
 import { formatQuantity } from "../util/format.ts";
 import type { WebView } from "./view.ts";
 import { buildNotFoundView, describeCounts } from "./view.ts";
 
-/** @param name a transit switch, a transit router, or a tenant by tag (SWITCH/TAG) */
+/** @param name a transit switch, a transit router, or a tenant of a shared transit */
 export function buildTransitDatapathView(
   index: TopologyIndex,
   kind: TransitDatapath["kind"],
   name: string,
 ): WebView {
-  const tenant = index.findTenant(kind, name);
   // A new transit datapath has no state until the monitor has evaluated it.
-  const scope = tenant ?? { transit: name };
-  const transit = index.findTransit(kind, scope.transit);
+  const tenant = index.findTenant(name, kind);
+  const transit = index.findTransit(kind, tenant?.transit ?? name);
   if (transit === undefined) return buildNotFoundView(index.topology, `transit ${kind} ${name}`);
-  const ownPorts = transit.ports.filter((port) => hasPort(scope, port.name));
-  const ports = ownPorts.map((port) => ({ port, transit }));
-  const paths = selectTenantPaths(index, scope);
+  const isWhole = transit.name === name;
+  const ports = [
+    ...(isWhole ? transit.ports.map((port) => ({ port, transit })) : []),
+    ...index.getSharedPorts(name),
+  ];
+  const ownPorts = ports.map(({ port }) => port);
+  const common = ports.every((attached) => attached.transit === transit) ? "transit" : null;
+  const paths = selectTenantPaths(index.topology.destinations, [name]);
+  const label = isWhole ? `Transit ${kind}` : "Tenant";
   // Split the ports between the left and right sides of the diagram. This halves the diagram's height and
   // shortens the edges.
   const half = Math.ceil(ports.length / 2);
-  const sides = { left: ports.slice(0, half), right: ports.slice(half) };
+  const sides =
+    tenant?.partners === undefined
+      ? { left: ports.slice(0, half), right: ports.slice(half) }
+      : { left: ports, right: index.getPeerPorts(ports) };
   const zones = new Set(ownPorts.map(({ zone }) => zone)).size;
   return {
-    kind: `Transit ${kind}`,
+    kind: label,
     title: tenant?.verdict.text ?? name,
     state: tenant?.verdict.state ?? "unknown",
     summary: tenant === undefined ? null : renderSummary(index, { ...tenant, violatedAssertions: [] }),
@@ -47,24 +55,24 @@ export function buildTransitDatapathView(
       ...describeVerdicts(countVerdicts(paths)),
     ],
     diagram:
-      ports.length === 0
-        ? null
-        : new GraphDiagram(index, sides, `Transit ${kind} ${name} and its attached routers`),
+      ports.length === 0 ? null : new GraphDiagram(index, sides, `${label} ${name} and its attached routers`),
     sections: [
-      renderPathTable("Paths", paths),
-      kind === "switch" ? renderTagTenants(index, name) : null,
-      renderFindings(index.getFindings(transit, ...ownPorts), "Findings", {
+      isWhole ? renderTenants(index, transit) : null,
+      renderPathTable(index.topology, "Paths", paths),
+      renderFindings(index.getFindings(...(tenant ? [tenant] : [transit, ...ownPorts])), "Findings", {
         nextSteps: tenant?.nextSteps ?? [],
       }),
-      ports.length === 0 ? null : renderPortTable(index, ports, "transit"),
-      renderOutgoingRoutes(index, index.getOutgoingRoutes(ports), "transit"),
+      ports.length === 0 ? null : renderPortTable(index, ports, common),
+      renderOutgoingRoutes(index, index.getOutgoingRoutes(ports), common),
     ],
   };
 }
 
-function renderTagTenants({ topology }: TopologyIndex, transitSwitch: string): HTMLElement | null {
-  const tenants = topology.tenants
-    .filter(({ transit, ports }) => transit === transitSwitch && ports !== undefined)
+/** Lists the tenants of a shared transit, problems first. */
+function renderTenants(index: TopologyIndex, transit: TransitDatapath): HTMLElement | null {
+  const attached = new Set(transit.ports.map(({ tenants }) => tenants?.[0]));
+  const tenants = index.topology.tenants
+    .filter((own) => attached.has(own.name) || (own.transit === transit.name && own.name !== transit.name))
     .sort((left, right) => right.causes.length - left.causes.length);
   if (tenants.length === 0) return null;
   return renderHtmlTable("Tenants", tenants, [

@@ -179,11 +179,14 @@ function listTenantEnds(domains: readonly TenantState[], tenantGroup: number): P
   });
 }
 
-/** Lists the networks of a group of tenants. Each connected network is included, even if it is not an end of paths. */
+/** Lists the networks of a group of tenants. Those that are no end of paths, such as filtered routes, are included. */
 export function listKnownNetworks(domain: DomainState): NetworkState[] {
   const own = listRouterNetworks(domain);
   const others = listNetworks(domain, own, new AddressSpace());
-  return [...new Set([...own.filter(isConnected).filter(isRoutable), ...others])];
+  const services = domain.routers.flatMap((owner) => listServices(domain, owner));
+  return [...new Set([...own, ...services, ...others.filter(({ kind }) => kind !== "service")])].filter(
+    isRoutable,
+  );
 }
 
 function listRouterNetworks(domain: DomainState): NetworkState[] {
@@ -320,7 +323,7 @@ function listNetworks(
  * Checks whether the tenants of two networks are meant to exchange routes. The result is also true if either
  * network has no port on a shared transit.
  */
-function isOfRelatedTenant(network: NetworkState, other: NetworkState): boolean {
+export function isOfRelatedTenant(network: NetworkState, other: NetworkState): boolean {
   const { deployment, domain } = network.domain;
   if (!hasSharedTransit(deployment, domain)) return true;
   const own = listTenantPorts(network);

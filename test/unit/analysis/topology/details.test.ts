@@ -130,7 +130,7 @@ test("the cause of the paths to a second router refers to the router that was tr
   const group = requireValue(brokenPaths.find(({ destinations }) => destinations[0]?.zone === "az2"));
   const destinations = group.destinations.flatMap((network) => [network, { ...network, router: "lr3" }]);
   const deployment = new DeploymentState(createDeploymentWithVms().dumps);
-  const [traced, other] = buildDestinations(deployment, [{ ...group, destinations }]).map(
+  const [traced, other] = buildDestinations(deployment, [{ ...group, destinations }]).destinations.map(
     ({ sources }) => sources[0]?.cause,
   );
   expect(other).toBe(`same cause as for the paths to az2/lr2: ${traced}`);
@@ -186,7 +186,7 @@ describe("the causes", () => {
 test("the findings of a zone and of some rows are listed once, in order", () => {
   const [a, b] = [nbRef("Logical_Router", "a"), nbRef("Logical_Router", "b")];
   const finding = requireValue(broken.findings[0]);
-  const index = new FindingIndex([
+  const index = new FindingIndex(new DeploymentState(createDeploymentWithVms().dumps), [
     { ...finding, zone: "az2", rows: [b] },
     { ...finding, zone: "az1", rows: [a] },
     { ...finding, zone: "az1", rows: [] },

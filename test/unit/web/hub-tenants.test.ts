@@ -1,0 +1,80 @@
+// Tests that the topology and the pages of a hub's tenant hold that tenant and its service, and nothing of the others.
+import { expect, test } from "vitest";
+import type { TopologyDestination } from "#analysis/topology/model";
+import { renderDot } from "#commands/icctl/subcommands/topology/dot";
+import { findRoutePaths } from "#web/model/prefix-tenants";
+import { TopologySearch } from "#web/model/search";
+import { selectTenantPaths } from "#web/model/tenants";
+import { TopologyIndex } from "#web/model/topology-index";
+import { buildTenantHub, describeHub } from "./tenant-hub.ts";
+
+const OTHER_TENANTS = /blue|green|r1-2|r2-2|10\.22\.|10\.33\./;
+
+const listPairs = (paths: readonly TopologyDestination[]) =>
+  [
+    ...new Set(
+      paths.flatMap((to) => to.sources.map((from) => `${from.router} ${to.router} ${from.verdict}`)),
+    ),
+  ].sort();
+
+test("each tenant has its own ports, paths and findings", async () => {
+  const index = new TopologyIndex(describeHub(await buildTenantHub({ blue: { isDisabled: true } })));
+  const describe = (name: string) => ({
+    state: index.findTenant(name)?.verdict.state,
+    ports: index.getSharedPorts(name).map(({ port }) => port.name),
+    paths: listPairs(selectTenantPaths(index.topology.destinations, [name])),
+    codes: index.getErrorsAndWarnings(index.findTenant(name) ?? { findings: [] }).map(({ code }) => code),
+  });
+  expect(describe("ts1/red")).toEqual({
+    state: "healthy",
+    ports: ["ts1-r1-1"],
+    paths: ["r1-1 r2-1 reachable", "r2-1 r1-1 reachable"],
+    codes: [],
+  });
+  expect(describe("ts1/blue")).toMatchObject({ state: "failed", ports: ["ts1-r1-2"], codes: ["IC0412"] });
+});
+
+test("a router's page has neither the paths, the routes nor the ports of a tenant that it is not meant to reach", async () => {
+  const index = new TopologyIndex(describeHub(await buildTenantHub()));
+  const ports = index.getPorts("az1", "r1-1");
+  const shown = [
+    listPairs(index.getRouterPaths("az1", "r1-1")),
+    index.getPeerPorts(ports).map(({ port }) => port),
+    index.getIncomingRoutes(ports).map(({ route }) => route.prefix),
+    index.getOutgoingRoutes(ports).map((route) => index.getOutcomes(route)),
+  ];
+  for (const part of shown) expect(part).not.toEqual([]);
+  expect(JSON.stringify(shown)).not.toMatch(OTHER_TENANTS);
+});
+
+test.each([false, true])(
+  "the topology of one tenant names no other (blue has failed: %s)",
+  async (isDisabled) => {
+    const topology = describeHub(await buildTenantHub({ blue: { isDisabled } }), "az1/r1-1");
+    expect(topology.state).toBe("healthy");
+    expect(new Set(topology.networks.map(({ router }) => router))).toEqual(new Set(["r1-1", "r2-1"]));
+    expect(JSON.stringify(topology) + renderDot(topology)).not.toMatch(OTHER_TENANTS);
+  },
+);
+
+test.each(["10.0.0.0/8", "0.0.0.0/0"])(
+  "the paths of a tenant's route to %s end in that tenant",
+  async (prefix) => {
+    const index = new TopologyIndex(describeHub(await buildTenantHub()));
+    const paths = findRoutePaths(index, prefix, index.getRoutesFromPort("ts1-r1-1"));
+    expect(listPairs(paths)).toEqual(["r2-1 r1-1 reachable"]);
+  },
+);
+
+test("another tenant's equal prefix does not hide a routed network", async () => {
+  const red = { static_routes: [{ ip_prefix: "10.22.0.0/24", nexthop: "10.11.0.10" }] };
+  const search = new TopologySearch(new TopologyIndex(describeHub(await buildTenantHub({ red }))));
+  const tenants = search.find("10.22.0.7").flatMap(({ network }) => network?.tenants ?? []);
+  expect(tenants.sort()).toEqual(["ts1/blue", "ts1/red"]);
+});
+
+test("a source with several networks refers to the list of their prefixes", async () => {
+  const { destinations, prefixLists } = describeHub(await buildTenantHub());
+  const source = destinations.flatMap(({ sources }) => sources).find(({ router }) => router === "r1-1");
+  expect(prefixLists[source?.prefixList ?? -1]).toEqual(["10.11.0.0/24", "10.11.1.0/24", "10.11.2.0/24"]);
+});
