@@ -9,14 +9,14 @@ import { compareNatural } from "#core/util/natural-order";
 import { ProblemError } from "#core/util/problem";
 import { holdsSecret } from "#core/util/secrets";
 import { suggestCommand } from "#core/util/suggested-commands";
-import type { RoutingDomain } from "#deployment/domains/routing-domains";
 import type { DomainSelector } from "#deployment/state/deployment-scope";
 import { DOMAIN_SELECTOR } from "#deployment/state/deployment-scope";
 import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
 import { DEPLOYMENT, UNNAMED_ZONE } from "#deployment/state/deployment-state";
 import { isTransitSettingKey } from "./apply-ic.ts";
 import { listGroupPriorities, listLivePorts, listPriorities } from "./existing-ports.ts";
-import { listExportedDomains } from "./exported-tenants.ts";
+import type { ExportedObjects } from "./exported-tenants.ts";
+import { listExportedObjects } from "./exported-tenants.ts";
 import type { AttachmentManifest, ChassisPriorities, Manifest, ZoneManifest } from "./manifest.ts";
 import { MAP_COLUMNS } from "./manifest.ts";
 import { getUndrainedOptions } from "./ownership.ts";
@@ -81,11 +81,11 @@ function exportSelection(deployment: DeploymentState, selector: DomainSelector |
       hints: ["pass the whole deployment and a selector"],
     });
   if (selector === null) return { version: 1, ...exportRows(deployment, () => true) };
-  const domains = listExportedDomains(deployment, selector);
-  const rows = selectTenantRows(deployment, domains);
-  const name = chooseManifestName(deployment, domains, rows);
+  const objects = listExportedObjects(deployment, selector);
+  const rows = selectTenantRows(deployment, objects);
+  const name = chooseManifestName(deployment, objects, rows);
   const { transit_switches, ...sections } = exportRows(deployment, ({ _uuid }) => rows.has(_uuid));
-  const switches = { ...exportSharedAssertions(deployment, domains, name), ...transit_switches };
+  const switches = { ...exportSharedAssertions(deployment, objects, name), ...transit_switches };
   return {
     version: 1,
     name,
@@ -95,9 +95,9 @@ function exportSelection(deployment: DeploymentState, selector: DomainSelector |
 }
 
 /** Exports the assertions that `owner` has stored on the switches that it shares. `apply` would otherwise remove them. */
-function exportSharedAssertions({ ic }: DeploymentState, domains: readonly RoutingDomain[], owner: string) {
+function exportSharedAssertions({ ic }: DeploymentState, objects: ExportedObjects, owner: string) {
   return Object.fromEntries(
-    listSharedSwitches(ic, domains).flatMap(({ name, external_ids }) =>
+    listSharedSwitches(ic, objects).flatMap(({ name, external_ids }) =>
       listStoredAssertions(external_ids)
         .filter(({ manifest, assertions }) => manifest === owner && assertions.length > 0)
         .map(({ assertions }) => [name, { assertions }] as const),

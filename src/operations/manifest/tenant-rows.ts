@@ -1,4 +1,4 @@
-/** Selects the rows that the manifest of some routing domains describes, and names that manifest. */
+/** Selects the rows that the manifest of some tenants describes, and names that manifest. */
 
 import { createHash } from "node:crypto";
 import type { Uuid } from "ovsdb-client-ts";
@@ -7,11 +7,10 @@ import { ASSERTIONS_KEY_PREFIX } from "#core/model/transit/assertions";
 import type { TransitSwitch } from "#core/schema/ic-nb";
 import { DEFAULT_MANIFEST_NAME } from "#core/schema/keys/index";
 import { compareNatural } from "#core/util/natural-order";
-import type { RoutingDomain } from "#deployment/domains/routing-domains";
-import { listDomainTenantPorts } from "#deployment/domains/tenant-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { TRANSIT_KINDS } from "./apply-ic.ts";
 import { listLivePorts } from "./existing-ports.ts";
+import type { ExportedObjects } from "./exported-tenants.ts";
 import { getCreator, listOwners } from "./ownership.ts";
 
 /** The NB tables in which manifests record ownership. */
@@ -45,19 +44,15 @@ export function listAllOwners(deployment: DeploymentState): Set<string> {
   );
 }
 
-/** Returns the UUIDs of the rows that concern only the given routing domains. */
+/** Returns the UUIDs of the rows that concern only the given objects. */
 export function selectTenantRows(
   { ic, loadedZones }: DeploymentState,
-  domains: readonly RoutingDomain[],
+  { routers, transitSwitches, transitRouters }: ExportedObjects,
 ): Set<Uuid> {
-  const transits = domains.flatMap(({ transitSwitches, transitRouters, tenants }) => [
-    // A switch that several tenants share belongs to none of them.
-    ...transitSwitches
-      .filter((name) => !tenants?.has(name))
-      .flatMap((name) => ic.icNbIndexes.transitSwitchByName.get(name) ?? []),
+  const transits = [
+    ...transitSwitches.flatMap((name) => ic.icNbIndexes.transitSwitchByName.get(name) ?? []),
     ...transitRouters.flatMap((name) => ic.icNbIndexes.transitRouterByName.get(name) ?? []),
-  ]);
-  const routers = domains.flatMap((domain) => domain.routers);
+  ];
   return new Set([
     ...transits.flatMap(({ _uuid, ports }) => [_uuid, ...ports]),
     ...[...loadedZones.values()].flatMap(({ name, view }) =>
@@ -69,10 +64,9 @@ export function selectTenantRows(
   ]);
 }
 
-/** Lists the transit switches that the domains share with other tenants. */
-export function listSharedSwitches(ic: ZoneView, domains: readonly RoutingDomain[]): TransitSwitch[] {
-  const names = new Set(domains.flatMap(({ tenants }) => [...(tenants?.keys() ?? [])]));
-  return [...names].flatMap((name) => ic.icNbIndexes.transitSwitchByName.get(name) ?? []);
+/** Lists the transit switches that the exported tenants share with others. */
+export function listSharedSwitches(ic: ZoneView, { sharedTransits }: ExportedObjects): TransitSwitch[] {
+  return sharedTransits.flatMap((name) => ic.icNbIndexes.transitSwitchByName.get(name) ?? []);
 }
 
 function listZoneRows(view: ZoneView, routerUuids: readonly string[]): Uuid[] {
@@ -110,13 +104,13 @@ function listZoneRows(view: ZoneView, routerUuids: readonly string[]): Uuid[] {
  */
 export function chooseManifestName(
   deployment: DeploymentState,
-  domains: readonly RoutingDomain[],
+  objects: ExportedObjects,
   rows: ReadonlySet<Uuid>,
 ): string {
   const [inside, outside] = [new Set<string>(), new Set([DEFAULT_MANIFEST_NAME])];
   const portOwners = new Set<string>();
   const shared = new Map<Uuid, TransitSwitch>(
-    listSharedSwitches(deployment.ic, domains).map((row) => [row._uuid, omitAssertions(row)]),
+    listSharedSwitches(deployment.ic, objects).map((row) => [row._uuid, omitAssertions(row)]),
   );
   for (const [table, all] of listOwnedTables(deployment))
     for (const row of all) {
@@ -132,14 +126,13 @@ export function chooseManifestName(
   // same port.
   const [owner, ...others] = [...inside].filter((name) => !outside.has(name) || portOwners.has(name));
   if (owner !== undefined && others.length === 0 && !outside.has(owner)) return owner;
+  const { transitSwitches, tags, transitRouters, routers } = objects;
   const [first = ""] = [
-    domains.flatMap(({ transitSwitches, tenants }) => transitSwitches.filter((name) => !tenants?.has(name))),
-    domains
-      .filter(({ tenants }) => tenants !== undefined)
-      .flatMap((domain) => listDomainTenantPorts(deployment, domain).flatMap(({ tag }) => tag ?? [])),
-    domains.flatMap(({ transitRouters }) => transitRouters),
-    domains.flatMap(({ routers }) => routers.flatMap(({ name }) => name ?? [])),
-  ].flatMap((names) => names.sort(compareNatural));
+    transitSwitches,
+    tags,
+    transitRouters,
+    routers.flatMap(({ name }) => name ?? []),
+  ].flatMap((names) => names.toSorted(compareNatural));
   const used = listAllOwners(deployment).add(DEFAULT_MANIFEST_NAME);
   let name = first.replace(/[^\w.-]/g, "_");
   if (name === first && name !== "" && !used.has(name)) return name;

@@ -11,7 +11,7 @@ import { needInterconnection } from "#deployment/reader/index";
 import { markIgnoredZones } from "#deployment/scope/ignored-zones";
 import { listPeerZones } from "#deployment/state/deployment-state";
 import { buildExport } from "#operations/manifest/export";
-import { listExportedDomains } from "#operations/manifest/exported-tenants";
+import { listExportedObjects } from "#operations/manifest/exported-tenants";
 
 interface ExportOptions extends DeploymentOptions {
   readonly json?: boolean;
@@ -40,7 +40,9 @@ async function runExport(options: ExportOptions): Promise<number> {
       `ovn-icctl export: the manifest omits the secret ${toPrintable(path)}; apply keeps its value\n`,
     );
   const { zones, dumps } =
-    selector === null ? deployment : markIgnoredZones(deployment, listExportedDomains(deployment, selector));
+    selector === null
+      ? deployment
+      : markIgnoredZones(deployment, listExportedObjects(deployment, selector).parts);
   const peers = listPeerZones(deployment);
   for (const names of summarizeNames("peer", peers))
     writeEscaped(2, `ovn-icctl export: the manifest omits ${toPrintable(names)}; apply it with --zone\n`);
