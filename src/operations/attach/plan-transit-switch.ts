@@ -27,6 +27,7 @@ import {
 } from "./attach-checks.ts";
 import type { AttachmentContext } from "./attachment-context.ts";
 import { readAttachment } from "./attachment-context.ts";
+import { copyGatewayOrders } from "./gateway-order.ts";
 import { getDefaultPortNames } from "./port-names.ts";
 import { buildReservationEdit, getReservationOwner } from "./reservation-edit.ts";
 import type { AttachRouterSpec } from "./router-spec.ts";
@@ -80,16 +81,11 @@ export async function planSwitchAttach(
     routes: routes && routeWarnings.length === 0,
     requestsKey: state !== undefined && mayRequestKey(state, ts),
   };
-  const attachEdit: DatabaseEdit<"nb"> = {
-    database: "nb",
-    zone,
-    // The zone's controller normally creates the logical switch that represents the transit switch.
-    prerequisite: (txn) => ensureLocalSwitch(txn, ts),
-    fill: (txn) => {
-      ensureAttachment(txn, desired);
-      applyGatewayDrains(txn);
-    },
-  };
+  const port = { zone, transitSwitch: ts, routerPort, gateways: desired.suggested };
+  const copied = await copyGatewayOrders(session, gateways.length > 0 ? [] : [port], [
+    createAttachEdit(zone, desired),
+  ]);
+  const attachEdit = createAttachEdit(zone, { ...desired, suggested: copied.get(port) ?? desired.suggested });
   const errors = [
     ...findChassisGroupErrors(context, existing, options),
     ...findTagRuleErrors(state, existing, desired.options.get(TAG_RULES_OPTION.name)),
@@ -104,6 +100,19 @@ export async function planSwitchAttach(
   reservation.fill(planned);
   const denied = describeDeniedReservations(session, planned, () => addresses.length > 0);
   return { edits: [attachEdit], errors, warnings: [...warnings, ...denied] };
+}
+
+function createAttachEdit(zone: string, spec: AttachmentSpec): DatabaseEdit<"nb"> {
+  return {
+    database: "nb",
+    zone,
+    // The zone's controller normally creates the logical switch that represents the transit switch.
+    prerequisite: (txn) => ensureLocalSwitch(txn, spec.transitSwitch),
+    fill: (txn) => {
+      ensureAttachment(txn, spec);
+      applyGatewayDrains(txn);
+    },
+  };
 }
 
 /**

@@ -34,7 +34,7 @@ export interface AttachRouterSpec extends RouterLink {
   readonly addresses?: readonly string[] | undefined;
   /** The router port's MAC address. Default for a new port: derived from its first address. */
   readonly mac?: string | undefined;
-  /** The gateway chassis. Default for a new port: all of the zone's IC gateways. */
+  /** The gateway chassis. Default for a new port: all of the zone's IC gateways, ordered as in ovn-icctl-attach(8). */
   readonly gateways?: readonly GatewayPriority[] | undefined;
   /** Advertises only these prefixes on the transit switch. Null removes the filter. */
   readonly advertise?: readonly string[] | null;

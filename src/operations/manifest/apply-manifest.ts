@@ -11,6 +11,7 @@ import { suggestCommand } from "#core/util/suggested-commands";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isLoaded, isPeer } from "#deployment/state/deployment-state";
 import { mayRequestKey } from "../attach/attach.ts";
+import { copyGatewayOrders } from "../attach/gateway-order.ts";
 import { getDefaultPortNames } from "../attach/port-names.ts";
 import { isReservationDenied } from "../ipam/denied-reservations.ts";
 import type {
@@ -30,7 +31,7 @@ import { listDesiredAttachments, planChassisGroupPrune, planZoneApply } from "./
 import { listClaims, requireDistinctNames } from "./claims.ts";
 import type { Drift } from "./drift.ts";
 import { findDrift } from "./drift.ts";
-import { findExistingPort, findRouter } from "./existing-ports.ts";
+import { findExistingPort, findRouter, findWithdrawnPort } from "./existing-ports.ts";
 import type { LocatedProblem } from "./location.ts";
 import { ManifestError, withLocation } from "./location.ts";
 import type { Manifest } from "./manifest.ts";
@@ -108,7 +109,7 @@ export async function applyManifest(
       await addManifestRows(session, manifests);
       if (options.delete) return buildDeletion(session, manifests, options, isDenied);
       if (options.reportOtherOwners) otherOwners = listOtherOwners(session.deployment(), manifests);
-      const request = buildRequest(session, manifests, options, { isDenied, otherOwners });
+      const request = await buildRequest(session, manifests, options, { isDenied, otherOwners });
       ({ drift } = request);
       return request;
     };
@@ -158,12 +159,12 @@ async function addManifestRows(session: ChangeSession, manifests: readonly Manif
   await session.refresh({ names: names.flat(), routers: [...routers.flat(), ...assertedRouters] });
 }
 
-function buildRequest(
+async function buildRequest(
   session: ChangeSession,
   shared: readonly Manifest[],
   options: ApplyManifestOptions,
   { isDenied, otherOwners }: { readonly isDenied: boolean; readonly otherOwners: readonly string[] },
-): ChangeRequest & Pick<ApplyManifestResult, "drift"> {
+): Promise<ChangeRequest & Pick<ApplyManifestResult, "drift">> {
   const { prune = false, adopt = false } = options;
   const deployment = session.deployment();
   const { zones: selected } = options;
@@ -238,9 +239,17 @@ function buildRequest(
     locate,
   });
   warnings.unshift(drift);
+  const listEdits = (parts: readonly ZoneRequest[]) => [
+    icEdit,
+    ...parts.map(planZoneApply),
+    ...(adoption?.edits ?? []),
+  ];
+  const unassigned = zones.flatMap((request) => listUnassignedPorts(deployment, request));
+  const copied = await copyGatewayOrders(session, unassigned, listEdits(zones));
+  const copiedGateways = new Map(Array.from(copied, ([{ attachment }, gateways]) => [attachment, gateways]));
   return {
     drift,
-    edits: [icEdit, ...zones.map(planZoneApply), ...(adoption?.edits ?? []), ...deletions],
+    edits: [...listEdits(zones.map((request) => ({ ...request, copiedGateways }))), ...deletions],
     errors: [
       ...errors.flat().map((error) => addSourceHint(error, options)),
       ...findSharedGroupErrors(claims),
@@ -251,19 +260,42 @@ function buildRequest(
   };
 }
 
-function buildDeletion(
+/** Lists the attachments that name neither gateways nor an HA chassis group. */
+function listUnassignedPorts(
+  deployment: DeploymentState,
+  { zone, attachments, defaultGateways }: ZoneRequest,
+) {
+  const view = deployment.loadedZones.get(zone)?.view;
+  return attachments.flatMap((attachment) => {
+    const { transitSwitch, spec } = attachment;
+    const router = view && findRouter(view, attachment.router);
+    if (!view || !router || (spec.gateway_chassis ?? spec.ha_chassis_group) !== undefined) return [];
+    const routerPort =
+      (findExistingPort(view, attachment) ?? findWithdrawnPort(view, attachment))?.routerPort.name ??
+      spec.router_port ??
+      getDefaultPortNames(zone, router, transitSwitch).routerPort;
+    return { zone, transitSwitch, routerPort, gateways: defaultGateways, attachment };
+  });
+}
+
+async function buildDeletion(
   session: ChangeSession,
   manifests: readonly Manifest[],
   options: ApplyManifestOptions,
   isDenied: boolean,
-): ChangeRequest {
+): Promise<ChangeRequest> {
   const { zones } = options;
   // An empty manifest names no zone, so it would skip an unreadable one and leave the tenant attached there.
   const parts = zones ? manifests.map((manifest) => omitOtherZones(manifest, zones)) : manifests;
   requireReadableZones(session, parts, zones);
   const warnings = checkDeletedManifests(session.deployment(), manifests);
   const empty = manifests.map(toEmptyManifest);
-  const request = buildRequest(session, empty, { ...options, prune: true }, { isDenied, otherOwners: [] });
+  const request = await buildRequest(
+    session,
+    empty,
+    { ...options, prune: true },
+    { isDenied, otherOwners: [] },
+  );
   return { ...request, warnings: [...warnings, ...(request.warnings ?? [])] };
 }
 

@@ -31,6 +31,8 @@ export interface ZoneRequest {
   readonly prune: boolean;
   /** The zone's interconnection gateways, in order of preference. */
   readonly defaultGateways: readonly GatewayPriority[];
+  /** The result of `copyGatewayOrders`. Any other new port gets a rotation of `defaultGateways`. */
+  readonly copiedGateways?: ReadonlyMap<DesiredAttachment, readonly GatewayPriority[]>;
   /** Returns `AttachmentSpec.requestsKey` for a transit switch. */
   readonly requestsKey?: (transitSwitch: string) => boolean;
 }
@@ -135,11 +137,12 @@ function applyZone(txn: NbTransaction, request: ZoneRequest): void {
  */
 function applyAttachment(
   txn: NbTransaction,
-  { zone, defaultGateways, requestsKey }: ZoneRequest,
-  { owner, router, transitSwitch, spec }: DesiredAttachment,
+  { zone, defaultGateways, copiedGateways, requestsKey }: ZoneRequest,
+  attachment: DesiredAttachment,
   isDeclared: PortMatcher,
   index: number,
 ): Uuid<"Logical_Router_Port"> {
+  const { owner, router, transitSwitch, spec } = attachment;
   const { router_port: name, gateway_chassis: priorities, ha_chassis_group: groupName } = spec;
   const { router: routerRow, ports } = findAttachment(txn, router, transitSwitch);
   const unlisted = ports.find((port) => !isDeclared(router, transitSwitch, port.router.name));
@@ -157,7 +160,10 @@ function applyAttachment(
       { code: "already-exists" },
     );
   const defaults = getDefaultPortNames(zone, routerRow, transitSwitch);
-  const suggested = groupName === undefined ? rotateGateways(defaultGateways, index) : [];
+  const suggested =
+    groupName === undefined
+      ? (copiedGateways?.get(attachment) ?? rotateGateways(defaultGateways, index))
+      : [];
   const result = ensureAttachment(txn, {
     router,
     transitSwitch,

@@ -1,0 +1,86 @@
+/** Tests the gateways that `attach` and `apply` choose for several ports of one zone on one transit switch. */
+import { expect, test } from "vitest";
+import { attachRouter } from "#operations/attach/attach-router";
+import { setGatewayDrained } from "#operations/gateway/gateway-drain";
+import type { Manifest } from "#operations/manifest/index";
+import { applyManifest } from "#operations/manifest/index";
+import type { AttachmentManifest } from "#operations/manifest/manifest";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
+import { addRouter, usePlannedDeployments } from "./planned-deployment.ts";
+
+const createBareDeployment = usePlannedDeployments();
+
+const addGateway: FixtureMutation = (fixture) => {
+  fixture.add("az1.sb", "Encap", { _uuid: "gw1b", type: "geneve", ip: "192.0.2.11", chassis_name: "gw1b" });
+  fixture.add("az1.sb", "Chassis", {
+    name: "gw1b",
+    encaps: ["gw1b"],
+    other_config: { "is-interconn": "true" },
+  });
+};
+
+const FILTERED = { options: { "ic-route-filter-learn": "10.99.0.0/24" } };
+const FIRST = { gw1: 20, gw1b: 19 };
+const SECOND = { gw1: 19, gw1b: 20 };
+
+const tenant = (router: string, spec: AttachmentManifest = {}): Manifest => ({
+  version: 1,
+  name: router,
+  zones: { az1: { routers: { [router]: { transit_switches: { hub: spec } } } } },
+});
+const HUB: Manifest = { version: 1, name: "service", transit_switches: { hub: { shared: true } } };
+const service = (spec: AttachmentManifest = {}): Manifest => ({ ...HUB, ...tenant("service", spec) });
+
+async function createDeployment() {
+  const routers = ["service", "blue", "green", "red"].map((name) => addRouter("az1", name));
+  const deployment = await createBareDeployment(addGateway, ...routers);
+  return {
+    deployment,
+    apply: (...manifests: Manifest[]) =>
+      deployment.run((session, options) => applyManifest(session, manifests, options)),
+    attach: (router: string) =>
+      deployment.run((session, options) =>
+        attachRouter(session, { zone: "az1", router, transit: "hub" }, options),
+      ),
+    getGateways: (router: string) =>
+      [deployment.getAttachment("az1", router, "hub")].flat()[0]?.gateway_chassis,
+  };
+}
+
+test.each([
+  ["first", [service(), tenant("red", FILTERED), tenant("blue", FILTERED)]],
+  ["last", [tenant("red", FILTERED), tenant("blue", FILTERED), service()]],
+])("new tenants get the order of a new service that is listed %s", async (_, manifests) => {
+  const { apply, getGateways } = await createDeployment();
+  await apply(...manifests);
+  expect([FIRST, SECOND]).toContainEqual(getGateways("service"));
+  for (const router of ["red", "blue"]) expect(getGateways(router)).toEqual(getGateways("service"));
+});
+
+test("tenants that filters keep apart rotate, and a later service follows the first by name", async () => {
+  const { apply, getGateways } = await createDeployment();
+  await apply(HUB, tenant("red", FILTERED), tenant("blue", FILTERED));
+  expect(getGateways("red")).not.toEqual(getGateways("blue"));
+  await apply(tenant("green", FILTERED), service());
+  for (const router of ["service", "green"]) expect(getGateways(router)).toEqual(getGateways("blue"));
+});
+
+test("attach prefers the configured order of the service during a drain", async () => {
+  const { deployment, apply, attach, getGateways } = await createDeployment();
+  await apply(service({ gateway_chassis: { gw1: 7, gw1b: 5 } }), tenant("blue", { gateway_chassis: SECOND }));
+  await deployment.edit({ database: "nb", zone: "az1", fill: (txn) => setGatewayDrained(txn, "gw1", true) });
+  await attach("red");
+  expect(getGateways("red")).toEqual(FIRST);
+  const rows = deployment.getView("az1").nb.Gateway_Chassis;
+  const [drained = 0, standby = 0] = ["gw1", "gw1b"].map(
+    (chassis) => [...rows].find(({ name }) => name === `lrp-red-hub-${chassis}`)?.priority,
+  );
+  expect(drained).toBeLessThan(standby);
+});
+
+test("a port on a private switch keeps the standby that its partner lacks", async () => {
+  const { apply, attach, getGateways } = await createDeployment();
+  await apply({ ...tenant("blue", { gateway_chassis: { gw1: 1 } }), transit_switches: { hub: null } });
+  await attach("red");
+  expect(getGateways("red")).toEqual(FIRST);
+});
