@@ -57,7 +57,8 @@ export function preferPrivate(deployment: DeploymentState, transits: readonly st
   return own.length > 0 ? own : transits;
 }
 
-function findTransitRow({ ic: { icNbIndexes } }: DeploymentState, name: string) {
+/** Returns the IC-NB row of a transit switch or transit router. */
+export function findTransitRow({ ic: { icNbIndexes } }: DeploymentState, name: string) {
   return icNbIndexes.transitSwitchByName.get(name) ?? icNbIndexes.transitRouterByName.get(name);
 }
 
@@ -91,6 +92,14 @@ export function hasTagRules(deployment: DeploymentState, name: string): boolean 
 export const divideAtSharedTransits = memoizeByIdentity((deployment: DeploymentState) =>
   divideRoutingDomains(deployment, (name) => findSharedTransit(deployment, name) !== null),
 );
+
+/**
+ * Like `divideAtSharedTransits`, but cuts only at hubs and at `transit`. The join guard uses it to find the links that
+ * a change creates, because a tag rule, which the same change can add, must not turn a link into a boundary.
+ */
+export function divideAtHubs(deployment: DeploymentState, transit?: string) {
+  return divideRoutingDomains(deployment, (name) => name === transit || isHub(deployment, name));
+}
 
 function listSwitchPorts({ loadedZones }: DeploymentState, transit: string): SharedPort[] {
   return [...loadedZones.values()].flatMap(({ name: zone, view }) =>

@@ -23,7 +23,7 @@ import { findAssertedRouters } from "./asserted-routers.ts";
 import { listAttachedRouters } from "./local-parts.ts";
 import { listAllowedTags } from "./route-tags.ts";
 import type { RouterMember } from "./routing-domains.ts";
-import { findSharedTransit, isHub } from "./shared-transits.ts";
+import { findSharedTransit, findTransitRow, isHub } from "./shared-transits.ts";
 import { listAdmittedPorts } from "./tenant-routes.ts";
 import type { Tenant, TenantPort, TransitTenants } from "./tenants.ts";
 import { findTenant, findTransitTenants } from "./tenants.ts";
@@ -144,10 +144,17 @@ function admitEachOther(deployment: DeploymentState, a: TenantPort, b: TenantPor
 
 /** Checks whether a router is a service of a transit: the transit is a hub, and its manifest has attached the router. */
 export function servesHub(deployment: DeploymentState, router: RouterMember, transit: string): boolean {
-  const owner = findSharedTransit(deployment, transit)?.owner;
-  return (
-    owner !== undefined && isHub(deployment, transit) && listRouterOwners(deployment, router).includes(owner)
-  );
+  return isHub(deployment, transit) && hasOwnerOfTransit(deployment, router, transit);
+}
+
+/** Checks whether the manifest that owns a transit, shared or private, has attached a router. */
+export function hasOwnerOfTransit(
+  deployment: DeploymentState,
+  router: RouterMember,
+  transit: string,
+): boolean {
+  const owner = CREATOR_KEY.get(findTransitRow(deployment, transit));
+  return owner !== undefined && listRouterOwners(deployment, router).includes(owner);
 }
 
 /** Lists the manifests that have attached a router. The list is empty for a router of a zone that was not read. */

@@ -7,10 +7,13 @@
  * - The route filters start to let a router learn the routes of another tenant.
  * - The private switches of different tenants become linked, for example by a router that is on both.
  * - A port starts to learn every route tag on a switch whose tenants are defined by tags.
- * - A port starts to learn from two routers that filters keep apart.
+ * - A port starts to learn from two routers that filters keep apart, or a new port from a tenant that rejects it.
  *
  * The last three count even if no packet or route is affected, because the tenants may have no networks yet, or
  * may be in zones that were not read.
+ *
+ * A change must not authorize itself. Routers that had different tenants before it need a waiver, whatever tags, owners
+ * and filters it gives them. Only a hub's service and a `reachable` assertion count as intent (`isDeclaredPair`).
  */
 
 import { formatIdentity } from "#analysis/doctor/index";
@@ -31,10 +34,10 @@ import {
   listRoutingDomains,
   listTransits,
 } from "#deployment/domains/routing-domains";
-import { isHub } from "#deployment/domains/shared-transits";
+import { divideAtHubs, isHub } from "#deployment/domains/shared-transits";
 import { isDeclaredPair, listRouterOwners, toRouter } from "#deployment/domains/tenant-intent";
 import type { TenantPort, TransitTenants } from "#deployment/domains/tenants";
-import { findTransitTenants, listTenantShares } from "#deployment/domains/tenants";
+import { findTenant, findTransitTenants, listTenantShares } from "#deployment/domains/tenants";
 import { findConnectedRouterPort, findZoneByUuid } from "#deployment/ports/resolved-ports";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { withMemoization } from "#deployment/state/deployment-state";
@@ -56,9 +59,10 @@ export interface JoinedDomain {
 export interface DomainJoin {
   /**
    * - `private-switches`: routers of different private transit switches reach each other, or are linked
-   * - `filter`: a route filter kept apart two routers that have different owners or route tags
+   * - `filter`: a route filter kept apart two routers of different tenants, owners or route tags
    * - `tags`: a port learns every tag of a switch whose tenants are defined by tags
-   * - `open-port`: a port learns from two routers that filters keep apart in both directions
+   * - `open-port`: a port learns from two routers that filters keep apart in both directions, or a new port learns
+   *   from another manifest's router whose filter rejects it
    */
   readonly kind: "private-switches" | "filter" | "tags" | "open-port";
   /** At least two domains for `private-switches`, and otherwise none. */
@@ -115,16 +119,15 @@ export function findDomainJoins(
   const configured = [...links, ...findOpenTagPorts(before, after, recovering)];
   const joinedKeys = new Set<string>();
   const isExplained = (pair: RouterPair) => configured.some(({ causes }) => causes(pair));
-  const traced = [...opened, ...permitted]
-    .filter((pair) => !isExplained(pair))
-    .flatMap((pair) => {
-      const join = findSeparateSwitches(before, after, pair) ?? findSeparateTenants(before, after, pair);
-      if (join === null || isIntended(pair)) return [];
-      const barrier = pair.findBarrier();
-      if (barrier === "fault" || (barrier === "other" && join.kind !== "private-switches")) return [];
-      joinedKeys.add(getKey(pair));
-      return join;
-    });
+  const unexplained = [...opened, ...permitted].filter((pair) => !isExplained(pair));
+  const traced = unexplained.flatMap((pair) => {
+    const join = findSeparateSwitches(before, after, pair) ?? findSeparateLabels(before, after, pair);
+    if (join === null || isIntended(pair)) return [];
+    const barrier = pair.findBarrier();
+    if (barrier === "fault" || (barrier === "other" && join.kind !== "private-switches")) return [];
+    joinedKeys.add(getKey(pair));
+    return join;
+  });
   // A pair that another join covers needs no second waiver.
   const needsWaiver = (pair: RouterPair) =>
     isOpened(pair) &&
@@ -132,11 +135,16 @@ export function findDomainJoins(
     !isExplained(pair) &&
     !isIntended(pair) &&
     pair.findBarrier() !== "fault";
+  const openRouters = new Set<string>();
   const openPorts = searchSwitches(findOpenPorts).flatMap((port) => {
     const pairs = port.pairs.map((pair) => routedByKey.get(getKey(pair)) ?? pair).filter(needsWaiver);
+    for (const { from } of pairs) openRouters.add(from.uuid);
     return pairs.length === 0 ? [] : describeOpenPort({ ...port, pairs });
   });
-  const joins = [configured.map(({ join }) => join), traced, openPorts].flatMap((own) =>
+  const remaining = unexplained
+    .filter((pair) => !openRouters.has(pair.from.uuid) && needsWaiver(pair))
+    .flatMap((pair) => findSeparateTenants(before, after, pair) ?? []);
+  const joins = [configured.map(({ join }) => join), traced, openPorts, remaining].flatMap((own) =>
     own.toSorted((a, b) => compareNatural(a.text, b.text)),
   );
   return [...new Map(joins.map((join) => [join.waiver, join])).values()];
@@ -179,7 +187,7 @@ export function describeJoin({ kind, text, waiver }: DomainJoin): Problem {
  */
 function findLinkedTenants(before: DeploymentState, after: DeploymentState, routed: readonly RouterPair[]) {
   const isShared = (name: string) => isHub(after, name);
-  const [findOld, findNew] = [divideRoutingDomains(before, isShared), divideAtHubs(after)];
+  const [findOld, findNew] = [divideRoutingDomains(before, isShared), getLinkedParts(after)];
   const reached = routed
     .filter(({ wasDelivered }) => wasDelivered)
     .map(({ from, to }) => [from, to].map(findOld));
@@ -290,32 +298,34 @@ function describeOpenPort({
   };
 }
 
-/** Returns a function that finds the part of a routing domain that a member reaches without crossing a hub. */
-const divideAtHubs = memoizeByIdentity((deployment: DeploymentState) =>
-  divideRoutingDomains(deployment, (name) => isHub(deployment, name)),
-);
+const getLinkedParts = memoizeByIdentity((deployment: DeploymentState) => divideAtHubs(deployment));
 
-/** Lists the tags of a router on the switches whose tenants are defined by tags. */
-function listRouterTags(deployment: DeploymentState, id: RouterMember): string[] {
+/** Lists the tags of the tenant's ports through which a router is attached. */
+function listPortTags(deployment: DeploymentState, id: RouterMember): string[] {
   const uuids = [id.uuid, ...listAttachedRouters(deployment, id).map(({ router }) => router._uuid)];
-  return listNearestTransits(deployment, id)
-    .flatMap((name) =>
-      uuids.flatMap((uuid) => findTransitTenants(deployment, name)?.portsByRouter.get(uuid) ?? []),
-    )
-    .flatMap(({ zone, tag }) => (zone === id.zone ? (tag ?? []) : []));
+  const ports = findTenant(deployment, id)?.ports ?? [];
+  return ports.flatMap(({ router = "", tag }) => (uuids.includes(router) ? (tag ?? []) : []));
 }
 
 /** Returns a join if both routers have private switches, and none in common. */
 function findSeparateSwitches(
   before: DeploymentState,
   after: DeploymentState,
-  { from, to }: RouterPair,
+  pair: RouterPair,
 ): DomainJoin | null {
   // If the change puts both routers into the same tenant, compare the switches that they had before. A router
   // that had no private switch then simply becomes a part of that tenant, which is not a join.
-  const state = divideAtHubs(after)(from) === divideAtHubs(after)(to) ? before : after;
-  const listPrivate = (router: RouterMember) =>
-    listNearestTransits(state, router).filter((name) => !isHub(after, name));
+  const state = getLinkedParts(after)(pair.from) === getLinkedParts(after)(pair.to) ? before : after;
+  return comparePrivateSwitches(state, after, pair, (name) => !isHub(after, name));
+}
+
+function comparePrivateSwitches(
+  state: DeploymentState,
+  after: DeploymentState,
+  { from, to }: RouterPair,
+  isPrivate: (transit: string) => boolean,
+): DomainJoin | null {
+  const listPrivate = (router: RouterMember) => listNearestTransits(state, router).filter(isPrivate);
   const sides = [listPrivate(from), listPrivate(to)] as const;
   const domain = findRoutingDomain(after, from);
   if (domain === null || !areDisjoint(...sides)) return null;
@@ -323,37 +333,59 @@ function findSeparateSwitches(
   return describeDomains(sides.map((own) => describeTenant(state, transits, (name) => own.includes(name))));
 }
 
-/** Returns a join if the routers have different tags or owners. A change can replace either, so both states count. */
+/**
+ * Returns a join if the routers had different tenants before the change, and either a filter or their private switches
+ * kept them apart. A router that had no transit can become a part of any tenant.
+ */
 function findSeparateTenants(
   before: DeploymentState,
   after: DeploymentState,
-  { from, to }: RouterPair,
+  pair: RouterPair,
 ): DomainJoin | null {
-  const [a, b] = compareNatural(from.label, to.label) < 0 ? [from, to] : [to, from];
-  const findDifferent = (list: typeof listRouterTags) =>
+  const [own, other] = [findTenant(before, pair.from), findTenant(before, pair.to)];
+  if (own === null || other === null || own === other) return null;
+  if (own.domain === other.domain && pair.findBarrier() === "filter") return describeFilteredPair(pair, "");
+  // The change may have marked one of the switches as shared, or detached a router from its switch.
+  return comparePrivateSwitches(before, after, pair, (name) => !isHub(before, name));
+}
+
+/** Returns a join if the routers have different tags or owners. A change can replace either, so both states count. */
+function findSeparateLabels(
+  before: DeploymentState,
+  after: DeploymentState,
+  pair: RouterPair,
+): DomainJoin | null {
+  const [a, b] = sortRouters(pair);
+  const findDifferent = (list: typeof listPortTags) =>
     [before, after]
       .map((state) => [list(state, a), list(state, b)] as const)
       .find((sides) => areDisjoint(...sides))
       ?.map((names) => [...new Set(names)].sort(compareNatural).join("+"));
-  const createJoin = (text: string, key: readonly string[]): DomainJoin => ({
-    kind: "filter",
-    domains: [],
-    text,
-    waiver: formatIdentity(JOIN_DOMAINS_WAIVER, key),
-  });
   // Identify the join by the tags, so that one waiver covers all routers of the two tenants.
-  const tags = findDifferent(listRouterTags)?.sort(compareNatural);
+  const tags = findDifferent(listPortTags)?.sort(compareNatural);
   if (tags !== undefined)
-    return createJoin(
+    return createFilterJoin(
       `joins the tenants with route tags ${tags.join(" and ")}`,
       tags.map((tag) => `tag=${tag}`),
     );
   const owners = findDifferent(listRouterOwners);
-  if (owners === undefined) return null;
-  return createJoin(
-    `joins ${a.label} and ${b.label}, which a filter kept apart (owners ${owners.join(" and ")})`,
-    [a, b].flatMap(({ label }) => label.split("/")),
+  return owners === undefined ? null : describeFilteredPair(pair, ` (owners ${owners.join(" and ")})`);
+}
+
+function describeFilteredPair(pair: RouterPair, suffix: string): DomainJoin {
+  const labels = sortRouters(pair).map(({ label }) => label);
+  return createFilterJoin(
+    `joins ${labels.join(" and ")}, which a filter kept apart${suffix}`,
+    labels.flatMap((label) => label.split("/")),
   );
+}
+
+function createFilterJoin(text: string, key: readonly string[]): DomainJoin {
+  return { kind: "filter", domains: [], text, waiver: formatIdentity(JOIN_DOMAINS_WAIVER, key) };
+}
+
+function sortRouters({ from, to }: RouterPair) {
+  return compareNatural(from.label, to.label) < 0 ? ([from, to] as const) : ([to, from] as const);
 }
 
 /**

@@ -5,13 +5,13 @@ import type { RouterPair } from "#analysis/reachability/index";
 import { memoizeByIdentity } from "#core/model/index";
 import type { Prefix } from "#core/net/prefix";
 import { PRIVATE_NETWORKS } from "#core/net/prefix";
-import { CREATOR_KEY, DENY_LEARN_OPTION, ROUTE_TAG_OPTION } from "#core/schema/keys/index";
+import { DENY_LEARN_OPTION, ROUTE_TAG_OPTION } from "#core/schema/keys/index";
 import { getDenyListOption } from "#core/sync/reconcilers/index";
 import { learnsFrom, listOfferedPrefixes, permitsPrefixes } from "#deployment/domains/route-admission";
-import { divideRoutingDomains } from "#deployment/domains/routing-domains";
-import { isHub } from "#deployment/domains/shared-transits";
-import { listRouterOwners } from "#deployment/domains/tenant-intent";
-import { findTransitTenants } from "#deployment/domains/tenants";
+import { learnsTag } from "#deployment/domains/route-tags";
+import { divideAtHubs, isHub } from "#deployment/domains/shared-transits";
+import { hasOwnerOfTransit, listRouterOwners } from "#deployment/domains/tenant-intent";
+import { findTenant, findTransitTenants } from "#deployment/domains/tenants";
 import { resolveRegisteredPort } from "#deployment/ports/resolved-ports";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 
@@ -37,8 +37,10 @@ export function listPermittedPairs(before: DeploymentState, after: DeploymentSta
 }
 
 /**
- * Finds the new or changed ports of a transit switch that learn from two routers which filters keep apart in both
- * directions. Such routers are different tenants, even if they have no owners, tags or private switches.
+ * Finds the ports of a transit switch that lack a filter:
+ * - A new or changed port that learns from two routers which filters keep apart in both directions. This also finds
+ *   the tenants of a hub that is not marked as shared.
+ * - A new port that learns from another manifest's router whose prefix filter rejects the port's routes.
  *
  * @returns for each port, its pairs with those of the routers from which it did not learn before
  */
@@ -46,12 +48,9 @@ export function findOpenPorts(before: DeploymentState, after: DeploymentState, t
   const ports = listPorts(before, after, transit);
   // The filters of a peer are not visible, so its routers are not known to be kept apart.
   const readable = ports.flatMap(({ now }) => (now.local ? now : []));
-  const owner = CREATOR_KEY.get(after.ic.icNbIndexes.transitSwitchByName.get(transit));
-  const isService = ({ id }: RoutePort) => owner !== undefined && listRouterOwners(after, id).includes(owner);
-  const divide = memoizeByIdentity((state: DeploymentState) =>
-    divideRoutingDomains(state, (name) => name === transit || isHub(state, name)),
-  );
-  const areLinked = (a: RoutePort, b: RoutePort) => divide(after)(a.id) === divide(after)(b.id);
+  const isService = ({ id }: RoutePort) => hasOwnerOfTransit(after, id, transit);
+  const findPart = divideAtHubs(after, transit);
+  const areLinked = (a: RoutePort, b: RoutePort) => findPart(a.id) === findPart(b.id);
   const listSeparated = memoizeByIdentity((a: RoutePort) =>
     readable.filter((b) => a !== b && !learnsFrom(a, b) && !learnsFrom(b, a) && !areLinked(a, b)),
   );
@@ -60,12 +59,31 @@ export function findOpenPorts(before: DeploymentState, after: DeploymentState, t
     const sources = new Set(
       readable.filter((port) => port !== now && learnsFrom(now, port) && !isService(port)),
     );
+    const isKeptApart = (port: RoutePort) =>
+      (old === undefined && rejectsPrefixes(port, now) && hasOtherOwner(after, port, now)) ||
+      listSeparated(port).some((other) => sources.has(other));
     const pairs = [...sources]
-      .filter((port) => !learnsFrom(old, port) && listSeparated(port).some((other) => sources.has(other)))
+      .filter((port) => !learnsFrom(old, port) && isKeptApart(port))
       .filter((port) => !areLinked(now, port))
       .map((port) => createPair(now, port, old ? "filter" : "other"));
     return pairs.length === 0 ? [] : { zone: now.id.zone, name, transit, pairs };
   });
+}
+
+/** Tag rules do not count, because a new port may allow the tag of a tenant before that tenant allows its tag. */
+function rejectsPrefixes(learner: RoutePort, port: RoutePort): boolean {
+  if (!learner.local || !learnsTag(learner.local.port.routerPort, port.tag)) return false;
+  const own = listOfferedPrefixes(port);
+  // Without `local`, the filters of the advertising port do not apply.
+  return !permitsPrefixes(learner, { ...port, local: undefined }, own.length > 0 ? own : PRIVATE_NETWORKS);
+}
+
+/** Checks whether a manifest has attached the router of `port`, and does not stand for the router of `added` too. */
+function hasOtherOwner(after: DeploymentState, { id }: RoutePort, added: RoutePort): boolean {
+  const [theirs, own] = [listRouterOwners(after, id), listRouterOwners(after, added.id)];
+  if (theirs.length === 0) return false;
+  const isOtherTenant = findTenant(after, id) !== findTenant(after, added.id);
+  return isOtherTenant || (own.length > 0 && !own.some((owner) => theirs.includes(owner)));
 }
 
 function createPair({ id: from }: RoutePort, { id: to }: RoutePort, barrier: "filter" | "other"): RouterPair {

@@ -71,9 +71,9 @@ function attach(name: Name, options: Options = {}, owner?: string): Edit[] {
   ];
 }
 
-const updatePort = (name: Name, columns: { options: Options } | { enabled: boolean }) =>
+const updatePort = (name: Name, columns: { options: Options } | { enabled: boolean }, ls = "ts-hub") =>
   edit(name, (txn) => {
-    for (const { _uuid } of txn.find("Logical_Router_Port", "name", `${name}-ts-hub`))
+    for (const { _uuid } of txn.find("Logical_Router_Port", "name", `${name}-${ls}`))
       txn.update("Logical_Router_Port", _uuid, columns);
   });
 const setOptions = (name: Name, options: Options = {}) => updatePort(name, { options });
@@ -126,6 +126,15 @@ const addSwitch = (name: string): DatabaseEdit<"icNb"> => ({
   database: "icNb",
   zone: null,
   fill: (txn) => void txn.insert("Transit_Switch", { name }),
+});
+
+const markShared = (name: string): DatabaseEdit<"icNb"> => ({
+  database: "icNb",
+  zone: null,
+  fill: (txn) => {
+    for (const { _uuid } of txn.find("Transit_Switch", "name", name))
+      txn.setKey("Transit_Switch", _uuid, "external_ids", "ovn-ic-shared", "true");
+  },
 });
 
 const attachPrivate = (name: Name, ls: string) => connect(name, ls, `169.254.1.${ROUTERS[name][1]}/24`);
@@ -247,6 +256,22 @@ test.each<Case>([
     "removing a filter between routers without owners",
     [attach("red", ONLY_SERVICE), attach("green")],
     [setOptions("red")],
+    { joins: [RED_GREEN], pairs: ["az1/red > az2/green"] },
+  ],
+  [
+    "removing a filter, and giving both routers one tag",
+    [attach("red", ONLY_SERVICE), attach("green", ONLY_SERVICE)],
+    [setOptions("red", tagged("a")), setOptions("green", tagged("a"))],
+    { joins: [RED_GREEN] },
+  ],
+  [
+    "removing a filter on a private switch",
+    [
+      addSwitch("ts-plain"),
+      [...addNetwork("red"), connect("red", "ts-plain", "169.254.1.11/24", ONLY_SERVICE)],
+      [...addNetwork("green"), attachPrivate("green", "ts-plain")],
+    ],
+    [updatePort("red", { options: {} }, "ts-plain")],
     { joins: [], pairs: ["az1/red > az2/green"] },
   ],
   [
@@ -267,7 +292,11 @@ test.each<Case>([
         [OPEN_GRAY],
       ],
       ["with a filter for the service", attach("gray", ONLY_SERVICE, "gray"), []],
-      ["whose filter admits one of them", attach("gray", { [FILTER]: "10.11.0.0/24,10.99.0.0/24" }), []],
+      [
+        "whose filter admits one of them",
+        attach("gray", { [FILTER]: "10.11.0.0/24,10.99.0.0/24" }),
+        [OPEN_GRAY],
+      ],
       ["that denies both", attach("gray", { "ic-route-deny-learn": "10.11.0.0/24,10.33.0.0/24" }), []],
       ["of the hub's manifest", attach("gray", {}, "hub"), []],
     ] satisfies [string, Step, string[]][]
@@ -290,23 +319,71 @@ test.each<Case>([
   ],
   [
     "attaching a router next to a filter in one direction",
-    [RED, attach("green")],
+    [attach("red", ONLY_SERVICE), attach("green")],
     [attach("gray")],
     { joins: [] },
   ],
-  ["attaching a hub's second tenant without a filter", [SERVICE, RED], [attach("gray")], { joins: [] }],
+  ...(
+    [
+      ["without a filter", attach("gray", {}, "gray"), [OPEN_GRAY]],
+      ["without an owner or a filter", attach("gray"), [OPEN_GRAY]],
+      ["without networks or a filter", attachEmpty("gray", {}, "gray"), [OPEN_GRAY]],
+      ["with a filter", attach("gray", ONLY_SERVICE, "gray"), []],
+      ["with an assertion", [...attach("gray", {}, "gray"), requirePath("az1/gray", "az1/red")], []],
+    ] satisfies [string, Step, string[]][]
+  ).map(
+    ([title, change, joins]): Case => [
+      `attaching a hub's second tenant ${title}`,
+      [SERVICE, RED],
+      [change],
+      { joins },
+    ],
+  ),
+  [
+    "creating two tenants, one without a filter",
+    [],
+    [SERVICE, RED, attach("gray", {}, "gray")],
+    { joins: [OPEN_GRAY] },
+  ],
+  [
+    "attaching the next router of a hub's only tenant",
+    [SERVICE, RED],
+    [attach("gray", {}, "red")],
+    { joins: [] },
+  ],
+  [
+    "attaching a router that a tenant's filter admits",
+    [attach("red", { [FILTER]: "10.44.0.0/16" }, "red")],
+    [attach("gray", {}, "gray")],
+    { joins: [] },
+  ],
+  [
+    "attaching a router that the service's filter rejects",
+    [attach("service", { [FILTER]: "10.11.0.0/24" }, "hub")],
+    [attach("gray", ONLY_SERVICE, "gray")],
+    { joins: [] },
+  ],
+  [
+    "marking a tenant's switch as shared while attaching another tenant to it",
+    [...TWO_TENANTS, addNetwork("red"), addNetwork("green")],
+    [markShared("ts-green"), LINK],
+    { joins: ["ts-green/ts-red"] },
+  ],
   [
     "attaching a router next to two routers of one tenant",
-    [addSwitch("ts-red"), RED, GREEN, attachPrivate("red", "ts-red"), attachPrivate("green", "ts-red")],
+    [
+      addSwitch("ts-red"),
+      attach("red", ONLY_SERVICE),
+      attach("green", ONLY_SERVICE),
+      attachPrivate("red", "ts-red"),
+      attachPrivate("green", "ts-red"),
+    ],
     [attach("gray")],
     { joins: [] },
   ],
   [
     "attaching a router next to a tenant that is kept apart only from the service",
-    [
-      attach("service", { [FILTER]: "10.98.0.0/24" }, "hub"),
-      attach("red", { [FILTER]: "10.98.0.0/24" }, "red"),
-    ],
+    [attach("service", { [FILTER]: "10.98.0.0/24" }, "hub"), attach("red", { [FILTER]: "10.98.0.0/24" })],
     [attach("gray")],
     { joins: [] },
   ],
@@ -618,7 +695,7 @@ test.each<Case>([
     "removing a filter between tags that define no tenants",
     [attach("red", { ...ONLY_SERVICE, "ic-route-tag": "a" }), attach("green", { "ic-route-tag": "b" })],
     [setOptions("red", { "ic-route-tag": "a" })],
-    { joins: [] },
+    { joins: [RED_GREEN] },
   ],
 ])("%s needs the listed waivers", async (_, setup, change, expected) => {
   expect(await planOn(await buildHub(setup), change)).toMatchObject(expected);
