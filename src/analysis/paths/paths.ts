@@ -82,6 +82,11 @@ export interface PathGroup extends PathSet {
   readonly causes: readonly PathCause[];
   /** The gateways and transit switches that the working traffic uses. */
   readonly crossings: readonly PathCrossing[];
+  /**
+   * Set if some requests arrive, but get no reply. The verdict and the causes then describe the reply. Never set for
+   * the paths from a peer, because its routes are not visible.
+   */
+  readonly isOneWay?: true;
 }
 
 /** The passage of a request or a reply from one zone to another. */

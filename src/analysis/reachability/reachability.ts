@@ -84,11 +84,12 @@ export function buildReachability(
   const groups = pairs
     .filter(({ from, to }) => isBetweenZones(from, to))
     .filter(({ from, to }) => from.states[index] !== undefined && to.states[index] !== undefined)
-    .flatMap(({ paths }) => paths)
-    .flatMap((paths) => {
-      const results = paths.results[index];
-      return results ? buildPathGroup(paths, results) : [];
-    });
+    .flatMap(({ from, paths }) =>
+      paths.flatMap((own) => {
+        const results = own.results[index];
+        return results ? buildPathGroup(own, results, from.states[index]?.peer !== undefined) : [];
+      }),
+    );
   const unread = new Set(listRoutingDomains(deployment).flatMap(({ unreadZones }) => unreadZones));
   for (const peer of listPeerZones(deployment)) unread.delete(peer);
   return { groups, unreadZones: [...unread].sort() };
@@ -98,6 +99,7 @@ export function buildReachability(
 export function buildPathGroup(
   { transits, sources, destinations }: ProbedPaths,
   results: readonly ProbeResult[],
+  startsAtPeer = false,
 ): PathGroup {
   return {
     transits,
@@ -106,7 +108,12 @@ export function buildPathGroup(
     verdict: getVerdict(results),
     causes: listCauses(results),
     crossings: [...collectCrossings(results).values()],
+    ...(!startsAtPeer && results.some(isUnanswered) && { isOneWay: true }),
   };
+}
+
+function isUnanswered(result: ProbeResult): boolean {
+  return result.delivery === "delivered" && !result.works && !isUnknown(result);
 }
 
 /**

@@ -3,11 +3,12 @@ import { getOrCreate } from "#core/util/maps";
 import { compareNatural } from "#core/util/natural-order";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { describeCause } from "../paths/descriptions.ts";
+import { findPathRouter } from "../paths/path-routers.ts";
 import type { PathGroup, PathNetwork } from "../paths/paths.ts";
 import { splitByRouter } from "../paths/paths.ts";
 import { sortPathSets } from "../paths/summary.ts";
 import type { RouterIdentity, Topology, TopologySource } from "./model.ts";
-import { findPathRouterId, hasAmbiguousRouter } from "./router-ids.ts";
+import { hasAmbiguousRouter } from "./router-ids.ts";
 import type { PathTenants } from "./tenant-names.ts";
 import { listEndTenants, namePathTenants } from "./tenant-names.ts";
 
@@ -84,7 +85,7 @@ function splitByRouterId(deployment: DeploymentState, group: DescribedPaths): De
   const split = (networks: readonly PathNetwork[]) => {
     if (!networks.slice(0, 1).some((first) => hasAmbiguousRouter(deployment, first))) return [networks];
     const identified = networks.map((network): IdentifiedNetwork => {
-      const routerId = findPathRouterId(deployment, network, group.transits);
+      const routerId = findPathRouter(deployment, network, group.transits)?.uuid;
       return { ...network, ...(routerId && { routerId }) };
     });
     return [...groupByKeys(identified, ({ routerId }) => [routerId ?? ""]).values()];

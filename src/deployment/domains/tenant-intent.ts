@@ -168,7 +168,7 @@ export function listRouterOwners(deployment: DeploymentState, id: RouterMember):
 }
 
 /** Checks whether an `unreachable` assertion covers all requests from one router to another. */
-function isForbidden(deployment: DeploymentState, from: RouterMember, to: RouterMember): boolean {
+export function isForbidden(deployment: DeploymentState, from: RouterMember, to: RouterMember): boolean {
   return listAssertionsBetween(deployment, from, to).some(
     ({ expect, from_prefix, to_prefix, protocol }) =>
       expect === "unreachable" && (from_prefix ?? to_prefix ?? protocol) === undefined,

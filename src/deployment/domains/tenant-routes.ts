@@ -1,6 +1,7 @@
 /** Determines which routes the tenants of a shared transit advertise, and which of them each port admits. */
 import { memoizeByIdentity } from "#core/model/index";
 import { findAdvertisingPort } from "#core/model/routing/next-hops";
+import type { Prefix } from "#core/net/prefix";
 import { parsePrefix } from "#core/net/prefix";
 import type { Route } from "#core/schema/ic-sb";
 import { AGGREGATE_OPTION, FILTER_ADVERTISE_OPTION, ROUTE_TAG_OPTION } from "#core/schema/keys/index";
@@ -45,6 +46,17 @@ export function listTenantRoutes(
 export function listAdmittedPorts(deployment: DeploymentState, port: TenantPort): ReadonlySet<TenantPort> {
   const transit = findTransitTenants(deployment, port.transit);
   return transit === null ? new Set() : getAdmissions(deployment)(transit)(port);
+}
+
+/** Checks whether a port's own filters and tag rules admit one of some prefixes from another port. */
+export function admitsPrefixes(
+  deployment: DeploymentState,
+  learner: TenantPort,
+  advertiser: TenantPort,
+  prefixes: readonly Prefix[],
+): boolean {
+  const { tag } = toFilteredPort(deployment, advertiser);
+  return permitsPrefixes(toFilteredPort(deployment, learner), { local: undefined, tag }, prefixes);
 }
 
 const getAdmissions = memoizeByIdentity((deployment: DeploymentState) =>

@@ -143,8 +143,8 @@ const listCauseKeys = (causes: readonly PathCause[]) => causes.map(getCauseKey).
 const listCrossings = (crossings: readonly PathCrossing[]) =>
   crossings.map((crossing) => JSON.stringify(crossing)).sort();
 
-function describeGroup({ verdict, causes, crossings, transits }: PathGroup): unknown[] {
-  return [verdict, listCauseKeys(causes), listCrossings(crossings), transits];
+function describeGroup({ verdict, causes, crossings, transits, isOneWay }: PathGroup): unknown[] {
+  return [verdict, listCauseKeys(causes), listCrossings(crossings), transits, isOneWay];
 }
 
 function describeGroups(groups: readonly PathGroup[]): string[] {

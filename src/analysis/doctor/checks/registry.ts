@@ -81,6 +81,7 @@ export { loadBalancerOnOnePort } from "./routes/load-balancer-on-one-port.ts";
 export { localRoutePreferred } from "./routes/local-route-preferred.ts";
 export { natRuleIgnored } from "./routes/nat-rule-ignored.ts";
 export { nexthopUnreachable } from "./routes/nexthop-unreachable.ts";
+export { oneWayPath } from "./routes/one-way-path.ts";
 export { originUnknown } from "./routes/origin-unknown.ts";
 export { pathLost } from "./routes/path-lost.ts";
 export { portGroupChanged } from "./routes/port-group-changed.ts";

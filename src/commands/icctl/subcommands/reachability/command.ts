@@ -17,7 +17,7 @@ import { areAllTested } from "#deployment/gateways/tunnel-observations";
 import { createNameAnnotator } from "#deployment/names/neutron-names";
 import { getTenantSelection } from "#deployment/scope/selected-tenants";
 import { isPeer, listPeerZones, listUnavailableDatabases } from "#deployment/state/deployment-state";
-import type { ReachabilityReport } from "./format.ts";
+import type { ListedPaths, ReachabilityReport } from "./format.ts";
 import { formatReachability } from "./format.ts";
 
 interface ReachabilityOptions extends DeploymentOptions {
@@ -66,7 +66,8 @@ async function runReachability(options: ReachabilityOptions): Promise<number> {
     unavailable,
     peers: listPeerZones(deployment),
     localPaths: includesLocal ? "included" : hasLocalPaths(deployment, isSelected) ? "omitted" : "none",
-    ...(options.verbose === true && { working: describeWorkingPaths(working) }),
+    oneWay: listPaths([...groups, ...local].filter(({ isOneWay }) => isOneWay)),
+    ...(options.verbose === true && { working: listPaths(working) }),
   };
   const areTunnelsTested = areAllTested(listObservedTunnels(deployment));
   const format = { ...options, annotate: createNameAnnotator(deployment), areTunnelsTested };
@@ -76,8 +77,8 @@ async function runReachability(options: ReachabilityOptions): Promise<number> {
   return reportUnreadableDatabases("reachability", deployment.dumps, status[verdict]);
 }
 
-function describeWorkingPaths(working: readonly PathGroup[]): ReachabilityReport["working"] {
-  return sortPathSets(working).map(({ verdict, sources, destinations }) => ({
+function listPaths(groups: readonly PathGroup[]): ListedPaths[] {
+  return sortPathSets(groups).map(({ verdict, sources, destinations }) => ({
     verdict,
     sources,
     destinations,

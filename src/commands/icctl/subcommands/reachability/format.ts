@@ -19,6 +19,9 @@ import { toPrintable } from "#core/util/printable";
 import { summarizeNames } from "#core/util/summarize-names";
 import type { UnavailableDatabase } from "#deployment/state/deployment-state";
 
+/** A set of paths with its verdict. */
+export type ListedPaths = Pick<PathGroup, "verdict" | "sources" | "destinations">;
+
 /** The result of the command. See json-schema/reachability.json. */
 export interface ReachabilityReport extends ReachabilitySummary {
   readonly verdict: "healthy" | "broken" | "unknown";
@@ -26,8 +29,10 @@ export interface ReachabilityReport extends ReachabilitySummary {
   readonly peers: readonly string[];
   /** Whether the paths within one zone were evaluated. `none`: they were not requested, and there are none. */
   readonly localPaths: "included" | "omitted" | "none";
+  /** The paths on which requests arrive, but get no reply. */
+  readonly oneWay: readonly ListedPaths[];
   /** With `--verbose`, the paths on which any traffic works. */
-  readonly working?: readonly Pick<PathGroup, "verdict" | "sources" | "destinations">[];
+  readonly working?: readonly ListedPaths[];
 }
 
 interface FormatOptions extends PathListOptions, SelectionOptions {
@@ -69,6 +74,7 @@ export function formatReachability(
       ...formatUnreadDatabases(report, palette),
     ],
     zonePairs.length === 0 ? [] : [formatZoneTable(report, palette).trimEnd()],
+    formatOneWayPaths(report, options, palette),
     ...truncateCauses(relevant, options, (cause) => formatCauseLines(cause, options, palette)),
     ...formatWorkingPaths(report, options, palette),
     notes.map((note) => palette.wrap(note)),
@@ -141,13 +147,28 @@ function formatCauseLines(cause: CausePaths, options: FormatOptions, palette: Te
   ];
 }
 
+/** Lists the paths whose requests arrive. Without `-v`, only those that the verdict `blocked` would hide are listed. */
+function formatOneWayPaths(
+  { oneWay }: ReachabilityReport,
+  options: FormatOptions,
+  palette: TerminalPalette,
+): string[] {
+  const sets = oneWay.filter(({ verdict }) => options.verbose === true || verdict === "blocked");
+  if (sets.length === 0) return [];
+  const title = palette.warning(`${formatCountedNoun(countAllPaths(sets), "path")} open one way`);
+  return [
+    palette.wrap(`${title}: requests arrive, but get no reply`),
+    ...(options.verbose === true ? formatAllPaths(sets, options) : formatPathLines(sets, null, options)),
+  ];
+}
+
 /**
  * Lists the paths on which all or some traffic works. The list is not shortened, because an audit needs every
  * network.
  */
 function formatWorkingPaths(
   { working = [] }: ReachabilityReport,
-  { annotate }: FormatOptions,
+  options: FormatOptions,
   palette: TerminalPalette,
 ): string[][] {
   const byTitle = groupByKeys(working, ({ verdict }) => [
@@ -155,8 +176,12 @@ function formatWorkingPaths(
   ]);
   return [...byTitle].map(([title, sets]) => [
     `${palette.heading(`${formatCountedNoun(countAllPaths(sets), "path")} ${title}`)}:`,
-    ...sets.map((set) => `  ${toPrintable(annotate(describeAllPaths(set)))}`),
+    ...formatAllPaths(sets, options),
   ]);
+}
+
+function formatAllPaths(sets: readonly ListedPaths[], { annotate }: FormatOptions): string[] {
+  return sets.map((set) => `  ${toPrintable(annotate(describeAllPaths(set)))}`);
 }
 
 function sumCounts(counts: PathCounts, verdicts: readonly PathVerdict[]): number {

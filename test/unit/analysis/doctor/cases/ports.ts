@@ -1,5 +1,6 @@
 /** Cases for the transit switch and port checks. */
 
+import { SHARED_TRANSIT_KEY } from "#core/schema/keys/index";
 import type { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 import { labelToUuid } from "#test/harness/memory/fixture-database";
 import { createDeploymentWithVms } from "#test/unit/analysis/trace/fixtures";
@@ -15,6 +16,14 @@ const TRACE = "ic: ovn-icctl trace az1/10.0.1.2%lr1 az2/10.0.2.2%lr2";
 export function addAssertion(fixture: DeploymentFixture, changes: object): DeploymentFixture {
   const value = JSON.stringify([{ from: "az1/lr1", to: "az2/lr2", expect: "reachable", ...changes }]);
   return fixture.set("ic.nb", "Transit_Switch", "ts1", { external_ids: { "ovn-ic-assertions-test": value } });
+}
+
+/** Gives az2's router a filter that rejects the route back to az1. */
+function rejectRoutesInAz2(fixture: DeploymentFixture): DeploymentFixture {
+  return addHosts(fixture)
+    .set("az2.nb", "Logical_Router_Port", "lr2-ts1", { options: { "ic-route-filter-learn": "10.99.0.0/24" } })
+    .drop("az2.nb", "Logical_Router_Static_Route")
+    .set("az2.nb", "Logical_Router", "lr2", { static_routes: [] });
 }
 
 /** Adds a second transit switch port to az1's router. */
@@ -375,6 +384,18 @@ export const PORT_CASES: readonly CheckCase[] = [
     findings: ["IC0652 error"],
     fix: [TRACE],
     nearMiss: (fixture) => addAssertion(addHosts(fixture), {}),
+  },
+  {
+    code: "IC0662",
+    mutate: (fixture) =>
+      rejectRoutesInAz2(fixture).set("ic.nb", "Transit_Switch", "ts1", {
+        external_ids: { [SHARED_TRANSIT_KEY.name]: "true" },
+      }),
+    findings: ["IC0662 warning"],
+    fix: [TRACE],
+    // The routers of a private switch are one tenant.
+    nearMiss: rejectRoutesInAz2,
+    nearMissFindings: ["IC0508 warning"],
   },
   {
     code: "IC0654",

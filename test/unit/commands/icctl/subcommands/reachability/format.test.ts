@@ -29,6 +29,7 @@ function format(verdict: "healthy" | "broken", groups: readonly PathGroup[], ver
     unavailable: [],
     peers: [],
     localPaths: "none" as const,
+    oneWay: [],
   };
   return formatReachability(report, { verbose, annotate: (text) => text }, PLAIN_PALETTE);
 }
