@@ -132,6 +132,7 @@ export type { Redistribution } from "../analysis/routing/redistribution.ts";
 export type {
   PacketPath,
   TraceDirection,
+  TraceLeak,
   TraceObstacle,
   TraceQuery,
   TraceResult,

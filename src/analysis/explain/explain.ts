@@ -12,6 +12,7 @@ import {
   networkKey,
   STATIC_ROUTES_BY_NETWORK,
 } from "#core/model/index";
+import type { Address } from "#core/net/prefix";
 import { parseAddress } from "#core/net/prefix";
 import { getDryRunView } from "#core/sync/plan/controller-view";
 import type { HeldRoute } from "#core/sync/reconcilers/index";
@@ -28,12 +29,21 @@ import {
   listRouterDomains,
 } from "#deployment/domains/domain-rows";
 import type { RoutingDomain } from "#deployment/domains/routing-domains";
-import { findRoutingDomain } from "#deployment/domains/routing-domains";
-import { listRowTenantDomains } from "#deployment/domains/tenant-domains";
+import { findRoutingDomain, hasTransit } from "#deployment/domains/routing-domains";
+import { findSharedTransit } from "#deployment/domains/shared-transits";
+import {
+  findTenantDomain,
+  getTenantDomain,
+  listRowTenantDomains,
+  listRowTenantPorts,
+} from "#deployment/domains/tenant-domains";
+import type { Tenant } from "#deployment/domains/tenants";
+import { listTenants } from "#deployment/domains/tenants";
 import type { ZoneComponent } from "#deployment/liveness/zone-components";
 import { listFailedComponents } from "#deployment/liveness/zone-components";
 import type { RouterSelector } from "#deployment/names/router-selector";
 import { matchesSelector } from "#deployment/names/router-selector";
+import type { TenantSelection } from "#deployment/scope/selected-tenants";
 import { getTenantSelection } from "#deployment/scope/selected-tenants";
 import { detectController } from "#deployment/state/controller-release";
 import type { DeploymentState, UnavailableDatabase, ZoneState } from "#deployment/state/deployment-state";
@@ -51,6 +61,7 @@ import type { Redistribution } from "../routing/redistribution.ts";
 import { findRedistribution } from "../routing/redistribution.ts";
 import type { RelatedAggregate } from "./aggregates.ts";
 import { checkLongestMatch, evaluateSuppressingAggregates, findRelatedAggregate } from "./aggregates.ts";
+import { adviseOnFilters, isExpectedLearner } from "./filter-advice.ts";
 import { isTransitRoute, omitUnrelatedFixes } from "./path-advice.ts";
 import type { NearbyPrefix } from "./prefix-lookup.ts";
 import {
@@ -67,7 +78,7 @@ import type { LearnResult, LearnState } from "./rules/learn-results.ts";
 import { evaluateLearning, prefersDynamicRoute } from "./rules/learn-results.ts";
 import type { StaticPath } from "./static-paths.ts";
 import { listStaticPaths } from "./static-paths.ts";
-import { groupTenantsByMatch } from "./tenant-matches.ts";
+import { findOwnMatch, getOwnRows, listSelectorTenants, listVisibleMatches } from "./tenant-matches.ts";
 import { isOnTransitRouter } from "./transit-router-networks.ts";
 import type { UnattachedLearner } from "./unattached-learner.ts";
 import { findUnattachedLearner } from "./unattached-learner.ts";
@@ -182,21 +193,79 @@ export function explainRoute(
   });
   const deployment = omitIgnoredOptions(rawDeployment);
   const named = listQueryDomains(deployment, query);
-  const selected = named.length > 0 ? named : (getTenantSelection(deployment)?.domains ?? []);
-  const own = explainInDomains(deployment, query, selected, allPrefixes);
-  const tagged = named.flatMap(({ tenants }) => [...(tenants?.keys() ?? [])]);
-  if (own.paths.length > 0 || own.aggregate !== null || tagged.length === 0) return own;
+  const selection = named.length > 0 ? null : getTenantSelection(deployment);
+  return explainSelected(deployment, query, named, { selection, allPrefixes });
+}
+
+/** The optional inputs of an explanation. */
+interface ExplanationScope {
+  /** The tenants that may be shown, apart from the routers that the query names; null for all. */
+  readonly selection: TenantSelection | null;
+  /** See `explainRoute`. */
+  readonly allPrefixes?: ReadonlySet<string> | undefined;
+  /** The prefix to explain for an address. Default: the longest in the domains. */
+  readonly match?: string | undefined;
+}
+
+/** @param named the result of `listQueryDomains` */
+function explainSelected(
+  deployment: DeploymentState,
+  query: RouteQuery,
+  named: readonly RoutingDomain[],
+  scope: ExplanationScope,
+): RouteExplanation {
+  const { selection } = scope;
+  const match = withMemoization(deployment, () => findHubMatch(deployment, query, selection));
+  const selected = named.length > 0 ? named : (selection?.domains ?? []);
+  const own = explainInDomains(deployment, query, selected, { ...scope, match });
+  const isOpen = query.to?.router != null && query.from?.router == null;
+  const shared = isOpen ? named.flatMap(({ tenants }) => [...(tenants?.keys() ?? [])]) : [];
+  if (own.paths.length > 0 || own.aggregate !== null || shared.length === 0) return own;
   // The tenants that the query names do not have the route. Search the other tenants of their switches too,
-  // so that the result can show the tag rule that rejects the route.
-  const whole = tagged.flatMap(
+  // so that the result can show the filter that rejects the route.
+  const whole = shared.flatMap(
     (name) => findRoutingDomain(deployment, { kind: "transit-switch", name }) ?? [],
   );
-  return explainInDomains(
+  const other = explainInDomains(
     deployment,
     query,
     [...named.filter(({ tenants }) => !tenants), ...whole],
-    allPrefixes,
+    scope,
   );
+  return other.paths.length > 0 ? other : own;
+}
+
+/** Returns the tenant of the query's `owner`, if it has one tenant and that uses a shared transit. */
+function findOwnerTenant(deployment: DeploymentState, { owner }: RouteQuery): Tenant | undefined {
+  const [first, ...others] = owner == null ? [] : listRowTenantPorts(deployment, owner);
+  return others.every(({ tenant }) => tenant === first?.tenant) ? first?.tenant : undefined;
+}
+
+/** Lists the networks that an address stands for in the tenants of the router that a query names. */
+function listNamedMatches(
+  deployment: DeploymentState,
+  { from, to }: RouteQuery,
+  address: Address,
+  selection: TenantSelection | null,
+): string[] {
+  return from?.router == null
+    ? listSelectorTenants(deployment, to).flatMap((tenant) =>
+        listVisibleMatches(deployment, tenant, address, selection),
+      )
+    : listSelectorTenants(deployment, from).flatMap(
+        (tenant) => findOwnMatch(deployment, tenant, address) ?? [],
+      );
+}
+
+/** Resolves an address for a query whose domains can contain several tenants. Otherwise returns undefined. */
+function findHubMatch(deployment: DeploymentState, query: RouteQuery, selection: TenantSelection | null) {
+  const address = parseAddress(query.text);
+  if (address === null) return undefined;
+  const owner = findOwnerTenant(deployment, query);
+  if (owner !== undefined) return findOwnMatch(deployment, owner, address) ?? undefined;
+  const named = [query.from, query.to].flatMap((selector) => listSelectorTenants(deployment, selector));
+  const isOnHub = query.owner == null && named.some(({ ports }) => ports.length > 0);
+  return isOnHub ? listNamedMatches(deployment, query, address, selection)[0] : undefined;
 }
 
 /** The verdicts, in the order in which the matches of several tenants are listed. */
@@ -213,29 +282,33 @@ const VERDICT_ORDER: readonly RouteVerdict[] = [
 /**
  * Like `explainRoute`, but resolves an address in each tenant separately, or in the tenant of the router that the query
  * names. Returns one explanation for each prefix that is the longest match in a tenant, problems first.
+ *
+ * @param isScoped false if the state's scope only limits what was read, and hides no tenant
  */
 export function explainRouteInTenants(
   rawDeployment: DeploymentState,
   query: RouteQuery,
   allPrefixes?: ReadonlySet<string>,
+  isScoped = true,
 ): [RouteExplanation, ...RouteExplanation[]] {
-  const longest = explainRoute(rawDeployment, query, allPrefixes);
   const deployment = omitIgnoredOptions(rawDeployment);
-  if (parseAddress(query.text) === null) return [longest];
+  const selection = isScoped ? getTenantSelection(deployment) : null;
+  const named = listQueryDomains(deployment, query);
+  const longest = explainSelected(deployment, query, named, { selection, allPrefixes });
+  const address = parseAddress(query.text);
+  if (address === null) return [longest];
   const router = [query.from, query.to].find((selector) => selector?.router != null) ?? null;
-  const matches = withMemoization(deployment, () => groupTenantsByMatch(deployment, query.text, router));
+  const matches = withMemoization(deployment, () =>
+    router === null
+      ? groupDomainsByMatch(deployment, address, selection)
+      : new Map(listNamedMatches(deployment, query, address, selection).map((match) => [match, named])),
+  );
   if ([...matches.keys()].every((prefix) => prefix === longest.prefix)) return [longest];
   const all = [
     // The longest prefix can belong to a router that is not interconnected.
     ...(router !== null || matches.has(longest.prefix ?? "") ? [] : [longest]),
-    ...Array.from(matches, ([prefix, domains]) =>
-      explainInDomains(
-        deployment,
-        query,
-        [...domains, ...listQueryDomains(deployment, query)],
-        undefined,
-        prefix,
-      ),
+    ...Array.from(matches, ([match, domains]) =>
+      explainInDomains(deployment, query, domains, { selection, match }),
     ),
   ];
   // A zone in `from` or `to` excludes the tenants that are not in that zone.
@@ -252,20 +325,32 @@ export function explainRouteInTenants(
   return [first, ...others];
 }
 
-/**
- * @param selected empty for all domains
- * @param match the prefix to explain for an address; default: the longest in the domains
- */
+/** Groups the domains of the interconnected tenants by the networks that an address stands for. */
+function groupDomainsByMatch(
+  deployment: DeploymentState,
+  address: Address,
+  selection: TenantSelection | null,
+): Map<string, RoutingDomain[]> {
+  const matches = new Map<string, RoutingDomain[]>();
+  for (const tenant of listTenants(deployment)) {
+    if (tenant.ports.some((port) => selection?.excludesTenant(port))) continue;
+    for (const match of listVisibleMatches(deployment, tenant, address, selection))
+      getOrCreate(matches, match, () => []).push(getTenantDomain(deployment, tenant));
+  }
+  return matches;
+}
+
+/** @param selected empty for all domains */
 function explainInDomains(
   deployment: DeploymentState,
   query: RouteQuery,
   selected: readonly RoutingDomain[],
-  allPrefixes: ReadonlySet<string> | undefined,
-  match?: string,
+  { selection, allPrefixes, match }: ExplanationScope,
 ): RouteExplanation {
   const { text, from } = query;
   return withMemoization(deployment, () => {
-    const domain = selected.length === 0 ? getAllDomainRows(deployment) : getDomainRows(deployment, selected);
+    const all = selected.length === 0 ? getAllDomainRows(deployment) : getDomainRows(deployment, selected);
+    const domain = selection === null ? all : omitExcludedRows(all, selection, query);
     // `allPrefixes` includes those of other domains.
     const written = selected.length === 0 ? allPrefixes : undefined;
     const networks = createLazyNetworks(domain, written);
@@ -277,9 +362,16 @@ function explainInDomains(
       const evaluate = (zone: ZoneState) => evaluateAdvertising(deployment, zone, network, domain);
       return { network, offers: network === null ? [] : zones.flatMap(evaluate) };
     });
-    const ownPaths = buildRoutePaths(deployment, offers, query);
+    const ownPaths = buildRoutePaths(
+      deployment,
+      omitOtherOwners(deployment, offers, query),
+      query,
+      selection,
+    );
     const paths =
-      network === null ? [] : [...ownPaths, ...buildAggregatePaths(deployment, ownPaths, network, query)];
+      network === null
+        ? []
+        : [...ownPaths, ...buildAggregatePaths(deployment, ownPaths, network, query, selection)];
     // Skip the search for more specific routes if the query is an address, because an address already
     // resolves to its longest matching prefix.
     const parts =
@@ -327,7 +419,13 @@ function explainInDomains(
     const isExcluded = ownPaths.length === 0 && offers.length > 0;
     const aggregate = isExcluded
       ? null
-      : findRelatedAggregate(deployment, domain, text, ownPaths, hasSubnets);
+      : findRelatedAggregate(
+          deployment,
+          findAdvertiserRows(deployment, ownPaths) ?? domain,
+          text,
+          ownPaths,
+          hasSubnets,
+        );
     const isDiscarded = aggregate?.relation === "unused" && verdict !== "unknown";
     const isMissing =
       verdict !== "learned" && verdict !== "unknown" && !isStatic && !isConnected && !isDiscarded;
@@ -359,27 +457,68 @@ function explainInDomains(
   });
 }
 
+/** Omits the rows of the tenants that are not selected, apart from those of the routers that the query names. */
+function omitExcludedRows(
+  rows: DomainRows,
+  selection: TenantSelection,
+  { from, to }: RouteQuery,
+): DomainRows {
+  const isNamed = (zone: string, name: string) =>
+    [from, to].some((selector) => selector?.zone === zone && selector.router === name);
+  return {
+    listRouters: (only) =>
+      rows
+        .listRouters(only)
+        .filter(({ zone, router: { name } }) => !selection.excludesRouter(zone, name) || isNamed(zone, name)),
+    listRoutes: (network) => [...rows.listRoutes(network)].filter((route) => !selection.excludesRoute(route)),
+  };
+}
+
+/** Omits the equal networks that other tenants than the `owner` of the query keep to themselves. */
+function omitOtherOwners(
+  deployment: DeploymentState,
+  offers: readonly AdvertisedCandidate[],
+  query: RouteQuery,
+): readonly AdvertisedCandidate[] {
+  const owner = offers.length > 1 ? findOwnerTenant(deployment, query) : undefined;
+  if (owner === undefined) return offers;
+  const isOf = (tenants: readonly Tenant[], { advertisement }: AdvertisedCandidate) =>
+    listSelectorTenants(deployment, advertisement).some((tenant) => tenants.includes(tenant));
+  if (!offers.some((offer) => isOf([owner], offer))) return offers;
+  const ends = [owner, ...listSelectorTenants(deployment, query.to)];
+  const isShared = ({ advertisement: { advertised, transitSwitch } }: AdvertisedCandidate) =>
+    advertised !== null && findSharedTransit(deployment, transitSwitch ?? "") !== null;
+  return offers.filter((offer) => isOf(ends, offer) || isShared(offer));
+}
+
+/** Returns the rows of the tenants that have a route, or null unless each router is known and interconnected. */
+function findAdvertiserRows(deployment: DeploymentState, paths: readonly RoutePath[]): DomainRows | null {
+  const tenants = paths.map((path) => listSelectorTenants(deployment, path));
+  const isKnown = tenants.every((own) => own.some(({ domain }) => hasTransit(domain)));
+  return paths.length > 0 && isKnown ? getOwnRows(deployment, tenants.flat()) : null;
+}
+
 /** The advertising side of each query. It is the same for all routers that lack a route. */
 const getOfferCache = memoizeByIdentity(
   (_: DomainRows) => new Map<string, { network: string | null; offers: readonly AdvertisedCandidate[] }>(),
 );
 
 /**
- * Lists the routing domains of the routers, the transit switch and the port that a query names. If route tags
- * define tenants, the domain of a router or port is narrowed to its tenants. A router in `to` adds no domain
+ * Lists the routing domains of the routers, the transit switch and the port that a query names. On a shared
+ * transit, the domain of a router or port is narrowed to what its tenant sees. A router in `to` adds no domain
  * if its zone was not read.
  */
 function listQueryDomains(
   deployment: DeploymentState,
   { from, to, over, owner }: RouteQuery,
 ): RoutingDomain[] {
-  const transit =
-    over === undefined ? null : findRoutingDomain(deployment, { kind: "transit-switch", name: over });
-  return [
+  const named = [
     ...[from, to].flatMap((selector) => listSelectorDomains(deployment, selector)),
-    ...(transit === null ? [] : [transit]),
     ...(owner == null ? [] : listRowTenantDomains(deployment, owner)),
   ];
+  if (over === undefined || named.some(({ tenants }) => tenants?.has(over))) return named;
+  const transit = findTenantDomain(deployment, { kind: "transit-switch", name: over });
+  return transit === null ? named : [...named, transit];
 }
 
 function listSelectorDomains(deployment: DeploymentState, selector: RouterSelector | null): RoutingDomain[] {
@@ -444,21 +583,29 @@ function buildRoutePaths(
   deployment: DeploymentState,
   offers: readonly AdvertisedCandidate[],
   { from, to, over }: Omit<RouteQuery, "text">,
+  selection: TenantSelection | null = null,
 ): RoutePath[] {
+  const isNamed = to?.router != null;
   return offers
     .filter(
       ({ advertisement: { zone, router, transitSwitch } }) =>
         matchesSelector(from, zone, router) && (over === undefined || transitSwitch === over),
     )
-    .map(({ advertisement, route }) => ({
-      ...advertisement,
-      learnResults:
+    .map(({ advertisement, route }) => {
+      const learnResults =
         route === null || advertisement.suppressedBy !== undefined
           ? []
-          : [...deployment.zones.values()].flatMap((zone) =>
-              evaluateLearning(deployment, zone, route, advertisement.advertised !== null, to),
-            ),
-    }));
+          : [...deployment.zones.values()]
+              .flatMap((zone) =>
+                evaluateLearning(deployment, zone, route, advertisement.advertised !== null, to),
+              )
+              .filter(({ zone, router }) => isNamed || !selection?.excludesRouter(zone, router));
+      const advised = adviseOnFilters(deployment, { advertisement, route, learnResults });
+      return {
+        ...advised.advertisement,
+        learnResults: advised.learnResults.filter((result) => isNamed || isExpectedLearner(result)),
+      };
+    });
 }
 
 /** Builds the paths of the aggregates that carry the traffic for `network` instead of the suppressed paths. */
@@ -467,10 +614,11 @@ function buildAggregatePaths(
   paths: readonly RoutePath[],
   network: string,
   query: RouteQuery,
+  selection: TenantSelection | null,
 ): RoutePath[] {
   return evaluateSuppressingAggregates(deployment, paths).flatMap((offer) => {
     const { route } = offer;
-    return buildRoutePaths(deployment, [offer], query).map((path) => ({
+    return buildRoutePaths(deployment, [offer], query, selection).map((path) => ({
       ...path,
       learnResults:
         route === null

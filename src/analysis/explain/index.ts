@@ -7,7 +7,7 @@
  * - The advertising and learning rules are those of the controller. The files in `rules` evaluate the
  *   reconcilers' rules and add their preconditions, so a new rule needs no code in this directory.
  * - An explanation is the same whether all routes were read, or only those that `selectRelatedPrefixes` selects.
- *   `needsAllRoutes` and `isWithinConfiguredAggregate` detect the exceptions.
+ *   `needsAllRoutes`, `assessesFilter` and `isWithinConfiguredAggregate` detect the exceptions.
  */
 
 // The explanation of one prefix.
@@ -23,6 +23,7 @@ export type {
   RouteVerdict,
 } from "./explain.ts";
 export { explainRoute, explainRouteInTenants, summarizeRoutes } from "./explain.ts";
+export { isFilteredAsIntended } from "./filter-advice.ts";
 export type { NearbyPrefix } from "./prefix-lookup.ts";
 export type { RouteOverride } from "./route-overrides.ts";
 export type { StaticPath } from "./static-paths.ts";
@@ -47,4 +48,10 @@ export { findNextFailedRule, listFailedRules, refineReason } from "./rules/rule-
 // The rows that an explanation needs.
 
 export { isWithinConfiguredAggregate } from "./aggregates.ts";
-export { collectStoredPrefixes, needsAllRoutes, PREFIX_TABLES, selectRelatedPrefixes } from "./tables.ts";
+export {
+  assessesFilter,
+  collectStoredPrefixes,
+  needsAllRoutes,
+  PREFIX_TABLES,
+  selectRelatedPrefixes,
+} from "./tables.ts";

@@ -7,9 +7,11 @@ import { networkKey } from "#core/model/index";
 import { parseAddress, parsePrefix, prefixContains } from "#core/net/prefix";
 import { ADVERTISE_OPTION, LEARN_OPTION } from "#core/schema/keys/index";
 import { ROUTE_QUOTA } from "#core/sync/reconcilers/index";
+import { findSharedTransit } from "#deployment/domains/shared-transits";
 import type { DeploymentDumps, DeploymentState } from "#deployment/state/deployment-state";
 import { iterateDumps } from "#deployment/state/deployment-state";
 import type { RowSelection, TableSelection } from "#deployment/state/table-selection";
+import type { RouteExplanation } from "./explain.ts";
 import { findSubnets } from "./route-overrides.ts";
 
 const DISTINCT_PREFIXES: RowSelection = { columns: ["ip_prefix"], distinct: true };
@@ -77,13 +79,24 @@ export function selectRelatedPrefixes(
 
 /**
  * Checks whether the explanation of one network also needs the routes to all other networks. That is so in
- * two cases:
+ * three cases:
  *
  * - A zone limits the number of learned routes, so all routes must be counted.
  * - A zone has disabled advertising or learning. Its routes then show whether it uses static routes instead.
+ * - A transit is shared. All routes then determine which tenants are meant to reach each other.
  */
-export function needsAllRoutes({ loadedZones }: DeploymentState): boolean {
-  return [...loadedZones.values()].some(
-    ({ view }) => ROUTE_QUOTA.isSet(view) || !ADVERTISE_OPTION.get(view) || !LEARN_OPTION.get(view),
+export function needsAllRoutes(deployment: DeploymentState): boolean {
+  return (
+    [...deployment.loadedZones.values()].some(
+      ({ view }) => ROUTE_QUOTA.isSet(view) || !ADVERTISE_OPTION.get(view) || !LEARN_OPTION.get(view),
+    ) ||
+    [...deployment.ic.icNb.Transit_Switch].some(({ name }) => findSharedTransit(deployment, name) !== null)
   );
+}
+
+/** Checks whether an explanation has assessed the change of a filter, which can also admit any other route. */
+export function assessesFilter({ paths }: RouteExplanation): boolean {
+  return paths
+    .flatMap((path) => [path, ...path.learnResults])
+    .some(({ checks }) => checks.some(({ fix, fixWithheld }) => (fix?.admits ?? fixWithheld) !== undefined));
 }

@@ -1,56 +1,66 @@
-/** Finds the longest prefix for an address in each tenant. The prefixes of different tenants are not comparable. */
+/** Finds the longest prefix for an address in a tenant. The prefixes of different tenants are not comparable. */
 
-import { isDefaultRoute, parsePrefix } from "#core/net/prefix";
-import { getOrCreate } from "#core/util/maps";
-import { getDomainRows, listRouterDomains } from "#deployment/domains/domain-rows";
-import type { RoutingDomain } from "#deployment/domains/routing-domains";
-import { divideRoutingDomains, hasTransit, listRoutingDomains } from "#deployment/domains/routing-domains";
-import { isHub } from "#deployment/domains/shared-transits";
-import { listTenantDomains } from "#deployment/domains/tenant-domains";
+import type { Address } from "#core/net/prefix";
+import { formatAddress, formatSupernet, parsePrefix } from "#core/net/prefix";
+import type { Route } from "#core/schema/ic-sb";
+import type { DomainRows } from "#deployment/domains/domain-rows";
+import { getDomainRows } from "#deployment/domains/domain-rows";
+import { getTenantDomain, uniteTenants } from "#deployment/domains/tenant-domains";
+import type { Tenant } from "#deployment/domains/tenants";
+import { findRouteTenant, findTenant, listTenantPorts } from "#deployment/domains/tenants";
 import type { RouterSelector } from "#deployment/names/router-selector";
-import { getTenantSelection } from "#deployment/scope/selected-tenants";
+import type { TenantSelection } from "#deployment/scope/selected-tenants";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { createLazyNetworks, resolveQueryNetwork } from "./prefix-lookup.ts";
 
+/** Lists the tenants of the routers that a selector names. The list is empty if it names only a zone. */
+export function listSelectorTenants(deployment: DeploymentState, selector: RouterSelector | null): Tenant[] {
+  if (selector?.router == null) return [];
+  const { zone, router } = selector;
+  const rows = deployment.loadedZones.get(zone)?.view.nb.Logical_Router.index("name").find(router) ?? [];
+  return rows.flatMap(({ _uuid: uuid }) => findTenant(deployment, { kind: "router", zone, uuid }) ?? []);
+}
+
+/** Returns the routers and routes of some tenants, without those of the tenants that they are meant to reach. */
+export function getOwnRows(deployment: DeploymentState, tenants: readonly Tenant[]): DomainRows {
+  return getDomainRows(
+    deployment,
+    tenants.map((tenant) => (tenant.ports.length === 0 ? tenant.domain : uniteTenants(deployment, [tenant]))),
+  );
+}
+
+/** Returns a tenant's own longest prefix for an address. Default routes are ignored, because they match every address. */
+export function findOwnMatch(deployment: DeploymentState, tenant: Tenant, address: Address): string | null {
+  const networks = createLazyNetworks(getOwnRows(deployment, [tenant]));
+  const network = resolveQueryNetwork(networks, formatAddress(address));
+  return network === null || network.endsWith("/0") ? null : network;
+}
+
 /**
- * Groups the interconnected tenant domains by their longest prefix for an address. A domain has several prefixes if
- * a shared switch joins several tenants in it. Default routes are ignored, because they match every address.
- *
- * @param router restricts the result to the tenant of a router; null for all tenants
+ * Lists the networks that an address stands for in a tenant. That is its own match, unless the tenants that it
+ * exchanges routes with advertise a longer prefix to it. Their private networks do not count.
  */
-export function groupTenantsByMatch(
+export function listVisibleMatches(
   deployment: DeploymentState,
-  address: string,
-  router: RouterSelector | null,
-): Map<string, Set<RoutingDomain>> {
-  const findPart = divideRoutingDomains(deployment, (name) => isHub(deployment, name));
-  const listParts = (domain: RoutingDomain) =>
-    domain.tenants === undefined && domain.transitSwitches.some((name) => isHub(deployment, name))
-      ? new Set(domain.routers.flatMap(({ zone, uuid }) => findPart({ kind: "router", zone, uuid }) ?? []))
-      : [domain];
-  // A hub has the routes of all of its tenants.
-  const omitHubs = (part: RoutingDomain) =>
-    part.tenants === undefined && part.transitSwitches.some((name) => isHub(deployment, name))
-      ? { ...part, transitSwitches: part.transitSwitches.filter((name) => !isHub(deployment, name)) }
-      : part;
-  const isSelected = ({ routers }: RoutingDomain) =>
-    router === null || routers.some(({ zone, name }) => zone === router.zone && name === router.router);
-  const domains = router?.router
-    ? listRouterDomains(deployment, router.zone, router.router)
-    : (getTenantSelection(deployment)?.domains ??
-      listRoutingDomains(deployment)
-        .filter(hasTransit)
-        .flatMap((domain) => listTenantDomains(deployment, domain)));
-  const matches = new Map<string, Set<RoutingDomain>>();
-  for (const domain of domains)
-    for (const part of [...listParts(domain)].filter(isSelected)) {
-      const network = resolveQueryNetwork(
-        createLazyNetworks(getDomainRows(deployment, [omitHubs(part)])),
-        address,
-      );
-      const prefix = parsePrefix(network ?? "");
-      if (network !== null && prefix !== null && !isDefaultRoute(prefix))
-        getOrCreate(matches, network, () => new Set()).add(domain);
-    }
-  return matches;
+  tenant: Tenant,
+  address: Address,
+  selection: TenantSelection | null,
+): string[] {
+  const own = findOwnMatch(deployment, tenant, address);
+  const ownMatches = own === null ? [] : [own];
+  if (tenant.ports.length === 0) return ownMatches;
+  const rows = getDomainRows(deployment, [getTenantDomain(deployment, tenant)]);
+  const isOffered = (route: Route) =>
+    tenant.ports.some(({ transit }) => transit === route.transit_switch) && !selection?.excludesRoute(route);
+  for (let length = address.words.length * 32; length > (parsePrefix(own ?? "")?.length ?? 0); length--) {
+    const network = formatSupernet(address, length);
+    // An aggregate stands for the network that it suppresses.
+    const matches = [...rows.listRoutes(network)].filter(isOffered).map((route) => {
+      const share = findRouteTenant(deployment, route);
+      const [port] = share === null ? [] : listTenantPorts(deployment, share);
+      return (port && findOwnMatch(deployment, port.tenant, address)) ?? network;
+    });
+    if (matches.length > 0) return [...new Set(matches)];
+  }
+  return ownMatches;
 }

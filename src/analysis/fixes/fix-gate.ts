@@ -4,12 +4,15 @@
  */
 
 import type { RowRef } from "#core/model/index";
+import { getKeyEffect } from "#core/schema/keys/index";
 import type { Fix } from "#core/util/problem";
 import type { Severity } from "#core/util/severity";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { classifyFix } from "./fix-effects.ts";
-import { explainRouteFix, inspectionFix, showRowFix, traceFix } from "./fixes.ts";
+import { addCondition, explainRouteFix, inspectionFix, showRowFix, traceFix } from "./fixes.ts";
 import type { NbWrite } from "./nb-writes.ts";
+import { listNbWrites } from "./nb-writes.ts";
+import { assessOpening } from "./route-openings.ts";
 import { isUndoFix } from "./undo.ts";
 
 /** A finding with its final severity. */
@@ -37,7 +40,20 @@ export function gateFixes(deployment: DeploymentState, finding: AssessedFinding)
     if (write === undefined) continue;
     return [...showWrittenRow(command.zone, write, rows), suggestAnalysis(finding, write)];
   }
-  return fix;
+  return fix.map((command) => addExchangeCondition(deployment, command));
+}
+
+/** Adds a condition to a command that starts the exchange of routes in a zone, if some filters are too wide. */
+function addExchangeCondition(deployment: DeploymentState, fix: Fix): Fix {
+  const { zone, argv } = fix;
+  if (zone === null || isUndoFix(fix)) return fix;
+  const [condition] = listNbWrites(argv)
+    .filter(({ table, key }) => table === "NB_Global" && getKeyEffect(key) === "starts-exchange")
+    .flatMap(
+      ({ table, key, value }) =>
+        assessOpening(deployment, { zone, table, uuid: "", key, value }).condition ?? [],
+    );
+  return condition === undefined ? fix : addCondition(fix, condition);
 }
 
 function showWrittenRow(zone: string | null, write: NbWrite, [cause]: readonly RowRef[]): Fix[] {

@@ -10,7 +10,6 @@ import {
   BLACKLIST_OPTION,
   DENYLIST_OPTION,
   FILTER_TAG_OPTION,
-  ROUTE_TAG_OPTION,
   TAG_RULES_OPTION,
 } from "#core/schema/keys/index";
 import type { RouteRejection } from "#core/sync/reconcilers/index";
@@ -32,6 +31,8 @@ export interface RouteFix {
   readonly command: readonly string[];
   /** The other routes that the change admits, such as `all routes with tag red`. Absent if it changes no rule. */
   readonly admits?: string;
+  /** The intent that the operator must confirm, because the filter may separate tenants. */
+  readonly condition?: string;
 }
 
 type ColumnChange = Pick<RouteFix, "column" | "key" | "value" | "admits">;
@@ -187,10 +188,7 @@ function disableOption(admits: string): RejectionHandling["fix"] {
   return ({ option }) => optionChange(option, "false", admits);
 }
 
-/**
- * Returns the change that makes a router port accept a tag. Returns null if that would affect other tags too, or would
- * join two tenants.
- */
+/** Returns the change that makes a router port accept a tag. Returns null if that would affect other tags too. */
 function acceptTag({ view, uuid, route: { tag = "" } }: FixContext): ColumnChange | null {
   const port = view.nb.Logical_Router_Port.get(uuid);
   if (port === undefined || tag === "") return null;
@@ -198,9 +196,6 @@ function acceptTag({ view, uuid, route: { tag = "" } }: FixContext): ColumnChang
   const admits = `all routes with tag ${tag}`;
   if (rules === null) return optionChange(FILTER_TAG_OPTION.name, null, admits);
   if (tag.includes(",")) return null;
-  // With an `allow:` rule, each tag is a tenant, and the rejection of another tenant's route is not a fault.
-  const ownTag = ROUTE_TAG_OPTION.get(port) || tag;
-  if (rules.action === "allow" && ownTag !== tag) return null;
   const tags =
     rules.action === "allow" ? [...rules.tags, tag] : [...rules.tags].filter((otherTag) => otherTag !== tag);
   if (tags.length > 0) return optionChange(TAG_RULES_OPTION.name, `${rules.action}:${tags.join()}`, admits);
@@ -212,6 +207,7 @@ function splitEntries(value: string | undefined): string[] {
   return (value ?? "").split(",").filter((entry) => entry !== "");
 }
 
+/** Returns the change that resolves a rejection. `adviseOnFilters` decides whether it may be shown. */
 export function suggestRouteFix(
   view: ZoneView,
   { reason, decidedBy }: RouteRejection,

@@ -1,7 +1,7 @@
 /** Traces the traffic between two names in each address family that both have. */
 
-import type { TraceQuery, TraceResult, TraceVerdict } from "#analysis/trace/index";
-import { findTraceEndpoints, TRACE_QUERY, traceFamily } from "#analysis/trace/index";
+import type { TraceLeak, TraceQuery, TraceResult, TraceVerdict } from "#analysis/trace/index";
+import { findLeak, findTraceEndpoints, TRACE_QUERY, traceFamily } from "#analysis/trace/index";
 import type { RowRef } from "#core/model/index";
 import { findPortSwitch } from "#core/model/workloads/switch-ports";
 import type { Address } from "#core/net/prefix";
@@ -26,6 +26,8 @@ export interface OtherFamilyTrace extends TraceResult {
 export interface TrafficResult extends TraceResult {
   /** Null unless both ends have addresses of both families, and the query selects none. */
   readonly otherFamily: OtherFamilyTrace | null;
+  /** Present if a request of either family arrives at a router that it is not meant to reach. */
+  readonly leak?: TraceLeak;
 }
 
 /** A known loss outranks an unknown result. */
@@ -40,6 +42,14 @@ const VERDICTS_BY_SEVERITY: readonly TraceVerdict[] = ["unreachable", "ambiguous
  */
 export function traceTraffic(deployment: DeploymentState, query: TraceQuery): TrafficResult {
   requireArguments(arguments, { deployment: DEPLOYMENT, query: is.required(TRACE_QUERY) });
+  const found = traceFamilies(deployment, query);
+  const paths = [found, found.otherFamily].flatMap((trace) => trace?.forward.paths ?? []);
+  const state = deployment.withOptionalIc();
+  const leak = withMemoization(state, () => findLeak(state, paths));
+  return leak === null ? found : { ...found, leak };
+}
+
+function traceFamilies(deployment: DeploymentState, query: TraceQuery): TrafficResult {
   const first = traceFamily(deployment, query);
   const state = deployment.withOptionalIc();
   const family = getFamily(first) === 4 ? 6 : 4;

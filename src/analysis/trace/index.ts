@@ -27,6 +27,8 @@
 // Traces and their results.
 
 export { findOutdatedFlows } from "./failed-components.ts";
+export type { TraceLeak } from "./leaks.ts";
+export { findLeak } from "./leaks.ts";
 export type { RouterStep } from "./stages/missed-routes.ts";
 export { explainMissingRoute, isOnPhysicalNetwork } from "./stages/missed-routes.ts";
 export type { TraceObstacle, TraceStep, TraceStepDetails, TraceStepKind, TunnelEnd } from "./state/steps.ts";

@@ -18,7 +18,7 @@ import {
   toHostPrefix,
 } from "#core/net/prefix";
 import type { PortBinding, Route } from "#core/schema/ic-sb";
-import { PORT_ROUTER_KEY, ROUTE_TAG_KEY, TRANSIT_ROUTER_OPTION } from "#core/schema/keys/index";
+import { PORT_ROUTER_KEY, TRANSIT_ROUTER_OPTION } from "#core/schema/keys/index";
 import { groupByKeys } from "#core/util/group-by";
 import type { PeerNetwork } from "#deployment/domains/peer-networks";
 import {
@@ -28,8 +28,8 @@ import {
 } from "#deployment/domains/peer-networks";
 import type { RoutingDomain } from "#deployment/domains/routing-domains";
 import { listRowDomains } from "#deployment/domains/row-domains";
-import { isForeignRoute, listRowTenantDomains } from "#deployment/domains/tenant-domains";
-import { findTransitTenants } from "#deployment/domains/tenants";
+import { isForeignRoute, listRowTenantDomains, listRowTenantPorts } from "#deployment/domains/tenant-domains";
+import { findRouteTenant, findTransitTenants, listTenantPorts } from "#deployment/domains/tenants";
 import { listUnpublishedChanges } from "#deployment/gateways/port-copies";
 import { listPortFaults } from "#deployment/ports/port-faults";
 import { findConnectedRouter, findPortOwner } from "#deployment/ports/resolved-ports";
@@ -161,27 +161,31 @@ function selectByAdvertisement(
     findPortByAddress(deployment, transit, address, owner)?.logical_port;
   const onLink = findPort(formatAddress(packet.destination), zone.row?._uuid);
   if (onLink !== undefined) return [onLink];
-  // The peer's tag rules are not visible. Where tags define tenants, they are assumed to mirror the readable ones.
+  // The peer's filters are not visible. On a shared transit, they are assumed to mirror the readable ones.
   const tenants = findTransitTenants(deployment, transit);
   const from = tenants?.ports.get(sender);
+  const listTenantPortNames = (route: Route) => {
+    const share = findRouteTenant(deployment, route);
+    const ports = share === null ? [] : listTenantPorts(deployment, share);
+    return [findPort(route.nexthop, route.availability_zone) ?? "", ...ports.map(({ name }) => name)];
+  };
   const isLearned = (route: Route) =>
     from?.router === undefined ||
-    from.tag === null ||
     !isForeignRoute(deployment, from.router, route) ||
-    isIntendedPort(trace, findPort(route.nexthop, route.availability_zone) ?? "");
+    listTenantPortNames(route).some((name) => isIntendedPort(trace, name));
   const routes = findLongestMatch(
     packet.destination,
     (key) => groupOwnRoutes(deployment).get(joinKey(transit, key))?.filter(isLearned) ?? [],
   );
   const offers = routes.filter(isUsable).flatMap((route) => {
     const port = findPort(route.nexthop, route.availability_zone);
-    return port === undefined ? [] : { port, tag: ROUTE_TAG_KEY.get(route) };
+    return port === undefined ? [] : { port, tenant: findRouteTenant(deployment, route)?.tenantName };
   });
   const intended =
     tenants !== null && offers.length > 1
       ? offers.find(({ port }) => isIntendedPort(trace, port))
       : undefined;
-  const accepted = offers.filter(({ tag }) => intended === undefined || tag === intended.tag);
+  const accepted = offers.filter(({ tenant }) => intended === undefined || tenant === intended.tenant);
   return [...new Set(accepted.map(({ port }) => port))];
 }
 
@@ -263,11 +267,14 @@ function reportUnadvertised(
 ): TraceState {
   const address = formatAddress(trace.packet.destination);
   const from = { zone: trace.zone.name, router: null };
+  // On a shared transit, another tenant of the zone can have the same address.
+  const owner = trace.addressee ?? (trace.target && routerRef(trace.target.router));
   const explanation = explainRoute(deployment, {
     text: address,
     from,
     to: null,
     over: ports[0]?.transit_switch ?? "",
+    owner: owner !== null && listRowTenantPorts(deployment, owner).length > 0 ? owner : null,
   });
   const text = `no route to ${explanation.prefix ?? address} is advertised, so peer ${zone} needs a static route`;
   return addObstacle(trace, { cause: "not-advertised", text, explanation, certain: false });

@@ -101,8 +101,8 @@ function resolveTarget(
 }
 
 /**
- * Selects the endpoints that share a tenant domain with `other`, or else those that are in no domain, such as a VM
- * whose switch has lost its router. Returns all endpoints if `other` is in no domain.
+ * Selects the endpoints of the tenant of `other`, or else of its tenant domain, or else those that are in no domain,
+ * such as a VM whose switch has lost its router. Returns all endpoints if `other` is in no domain.
  */
 function selectInDomainOf(
   deployment: DeploymentState,
@@ -123,6 +123,12 @@ function selectInDomainOf(
   const own = endpoints.filter(
     (endpoint) => listDomains(endpoint).some((domain) => domains.has(domain)) && isOfRelatedTenant(endpoint),
   );
+  const tenants = new Set(listRowTenantPorts(deployment, other.at.row).map(({ tenant }) => tenant));
+  const nearest = own.filter(
+    ({ at }) =>
+      at !== null && listRowTenantPorts(deployment, at.row).some(({ tenant }) => tenants.has(tenant)),
+  );
+  if (nearest.length > 0) return nearest;
   return own.length > 0 ? own : endpoints.filter((endpoint) => listDomains(endpoint).length === 0);
 }
 

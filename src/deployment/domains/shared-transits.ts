@@ -101,6 +101,11 @@ export function divideAtHubs(deployment: DeploymentState, transit?: string) {
   return divideRoutingDomains(deployment, (name) => name === transit || isHub(deployment, name));
 }
 
+/** Lists the routers' ports on any transit switch, including a private one. */
+export function listTransitSwitchPorts(deployment: DeploymentState, name: string): SharedPort[] {
+  return [...listUnreadPorts(deployment, name), ...listSwitchPorts(deployment, name)];
+}
+
 function listSwitchPorts({ loadedZones }: DeploymentState, transit: string): SharedPort[] {
   return [...loadedZones.values()].flatMap(({ name: zone, view }) =>
     view.nbIndexes.switchByTransitSwitch

@@ -12,6 +12,7 @@ import { withMemoization } from "../state/deployment-state.ts";
 import type { FilteredPort } from "./route-admission.ts";
 import { learnsFrom, permitsPrefixes } from "./route-admission.ts";
 import { learnsTag, listAllowedTags } from "./route-tags.ts";
+import type { SharedPort } from "./shared-transits.ts";
 import type { TenantPort, TransitTenants } from "./tenants.ts";
 import { findRouteTenant, findTransitTenants } from "./tenants.ts";
 
@@ -91,7 +92,8 @@ const getAdmissions = memoizeByIdentity((deployment: DeploymentState) =>
   }),
 );
 
-function toFilteredPort({ loadedZones }: DeploymentState, port: TenantPort): FilteredPort {
+/** Returns the rows that hold the filters of a port. */
+export function toFilteredPort({ loadedZones }: DeploymentState, port: SharedPort): FilteredPort {
   const { routerPort } = port;
   const view = loadedZones.get(port.zone)?.view;
   const router = view?.nb.Logical_Router.get(port.router);

@@ -37,7 +37,7 @@ export function renderRuleEvaluation(
 }
 
 function renderRejection(
-  { rule, state, reason, decidedBy, moreSpecific, fix }: RuleResult,
+  { rule, state, reason, decidedBy, moreSpecific, fix, fixWithheld }: RuleResult,
   zones: readonly string[],
 ): HTMLElement {
   const { table, name, uuid, option, value } = decidedBy ?? {};
@@ -67,6 +67,16 @@ function renderRejection(
       isRejected && fix?.admits !== undefined
         ? h("span", { class: "row" }, `This admits ${fix.admits}.`)
         : null,
+      isRejected && fix?.condition !== undefined
+        ? h("span", { class: "row" }, `Only if ${fix.condition}.`)
+        : null,
+      fixWithheld === undefined ? null : h("span", { class: "row" }, WITHHELD_FIX_NOTES[fixWithheld]),
     ),
   );
 }
+
+const WITHHELD_FIX_NOTES = {
+  intended: "This is intended: the routers are not meant to reach each other.",
+  "opens-tenant": "A wider filter would connect routers that are not meant to reach each other.",
+  "violates-assertion": "A wider filter would admit traffic that an assertion forbids.",
+};

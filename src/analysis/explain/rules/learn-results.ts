@@ -14,16 +14,15 @@ import {
   STATIC_ROUTES_BY_NETWORK,
   staticRouteRef,
 } from "#core/model/index";
-import { findAdvertisingPort, findDownBfdSession } from "#core/model/routing/next-hops";
+import { findDownBfdSession } from "#core/model/routing/next-hops";
 import type { Route } from "#core/schema/ic-sb";
 import { ROUTE_ROUTER_KEY, ROUTE_SOURCE_KEY, ROUTE_TAG_KEY } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
 import type { RuleEvaluation } from "#core/sync/reconcilers/index";
 import { evaluateOffers } from "#core/sync/reconcilers/index";
-import { getSwitchDomainRows } from "#deployment/domains/domain-rows";
-import { listAllowedTags } from "#deployment/domains/route-tags";
-import { isForeignRoute } from "#deployment/domains/tenant-domains";
-import { findTransitTenants } from "#deployment/domains/tenants";
+import { getDomainRows } from "#deployment/domains/domain-rows";
+import { findTenantDomain, getTenantDomain, isForeignRoute } from "#deployment/domains/tenant-domains";
+import { findRouteTenant, listTenantPorts } from "#deployment/domains/tenants";
 import type { RouterSelector } from "#deployment/names/router-selector";
 import { matchesSelector } from "#deployment/names/router-selector";
 import { hasControllerBehavior, lacksRouterId } from "#deployment/state/controller-release";
@@ -89,7 +88,7 @@ export function evaluateLearning(
   const isSelected = (router: LogicalRouter) =>
     matchesSelector(to, name, router.name) &&
     ((to?.router ?? null) !== null ||
-      !(isAdvertisedBy(view, router, route) || isOfSeparateTenant(deployment, router, route)));
+      !(isAdvertisedBy(view, router, route) || isForeignRoute(deployment, router._uuid, route)));
   const found = view.nb.Logical_Router.follow(listAttachedRouters(view, route.transit_switch))
     .filter(isSelected)
     .flatMap((router) => evaluateLearningAtRouter(zone, router, route, written));
@@ -101,7 +100,7 @@ export function evaluateLearning(
 
 /**
  * Lists the routers that may be meant to learn a route, although none of them is on its transit switch. Without a
- * name, these are the routers in the route's domain.
+ * name, these are the routers in the domain of the route's tenant.
  */
 function listUnattachedCandidates(
   deployment: DeploymentState,
@@ -110,20 +109,14 @@ function listUnattachedCandidates(
   name: string | null,
 ): readonly LogicalRouter[] {
   if (name !== null) return view.nb.Logical_Router.index("name").find(name);
-  return getSwitchDomainRows(deployment, route.transit_switch)
+  const share = findRouteTenant(deployment, route);
+  const [port] = share === null ? [] : listTenantPorts(deployment, share);
+  const domain = port
+    ? getTenantDomain(deployment, port.tenant)
+    : findTenantDomain(deployment, { kind: "transit-switch", name: route.transit_switch });
+  return getDomainRows(deployment, domain === null ? [] : [domain])
     .listRouters(zone)
     .map(({ router }) => router);
-}
-
-/**
- * Checks whether route tags separate a router from the tenant that advertises a route. If the advertising
- * router port was read, it counts as a separate tenant only if it has an `allow:` tag rule.
- */
-function isOfSeparateTenant(deployment: DeploymentState, router: LogicalRouter, route: Route): boolean {
-  if (!isForeignRoute(deployment, router._uuid, route)) return false;
-  const name = findAdvertisingPort(deployment.ic, route)?.logical_port ?? "";
-  const port = findTransitTenants(deployment, route.transit_switch)?.ports.get(name)?.routerPort;
-  return port === undefined || listAllowedTags(port) !== null;
 }
 
 /** Checks whether a router advertises a route. OVN before 23.09 maintains only the route's source row. */

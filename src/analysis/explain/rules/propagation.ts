@@ -3,6 +3,7 @@ import { findRouteTenant } from "#deployment/domains/tenants";
 import { getTenantSelection } from "#deployment/scope/selected-tenants";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isLoaded } from "#deployment/state/deployment-state";
+import { adviseOnFilters } from "../filter-advice.ts";
 import type { AdvertiseResult } from "./advertise-results.ts";
 import { evaluateAdvertising } from "./advertise-results.ts";
 import type { LearnResult } from "./learn-results.ts";
@@ -47,7 +48,7 @@ export function* listRoutePropagations(deployment: DeploymentState): Generator<R
             .flatMap((zone) => evaluateLearning(deployment, zone, route, true, null))
             .filter(({ zone, router }) => !selection?.excludesRouter(zone, router))
         : [];
-      yield { advertisement, transitSwitch, route, learnResults };
+      yield adviseOnFilters(deployment, { advertisement, transitSwitch, route, learnResults });
     }
   }
 }

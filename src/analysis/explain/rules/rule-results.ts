@@ -27,6 +27,13 @@ export interface RuleResult {
   readonly moreSpecific?: readonly string[];
   /** A single change that would satisfy the rule. */
   readonly fix?: RouteFix;
+  /**
+   * Why a filter has no `fix`:
+   * - `intended`: the routers are not meant to reach each other.
+   * - `opens-tenant`: the change would admit a route between routers that are not meant to reach each other.
+   * - `violates-assertion`: the change would admit a route for traffic that an `unreachable` assertion forbids.
+   */
+  readonly fixWithheld?: "intended" | "opens-tenant" | "violates-assertion";
 }
 
 const internedResults = {

@@ -66,7 +66,10 @@ export function assessObstacle(
     zone,
     text: zone === fault.zone ? text : `${rejection}, so in ${fault.zone}, ${fault.text}`,
     row: decidedBy,
-    fix: found.fix === undefined ? explain : { zone, argv: found.fix.command },
+    fix:
+      found.fix === undefined
+        ? explain
+        : { zone, argv: found.fix.command, ...(found.fix.condition && { condition: found.fix.condition }) },
     causedBy: [createFaultId(reason, zone, decidedBy.uuid)],
   };
 }

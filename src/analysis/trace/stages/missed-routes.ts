@@ -85,15 +85,15 @@ function findReturnToPeer(
   };
 }
 
-/** Returns a row of an endpoint that belongs to a tenant by tag, so that an explanation includes that tenant. */
-function findTaggedRow(deployment: DeploymentState, { at }: TraceEndpoint): RowRef | null {
+/** Returns a row of an endpoint whose tenant uses a shared transit, so that an explanation includes that tenant. */
+function findSharingRow(deployment: DeploymentState, { at }: TraceEndpoint): RowRef | null {
   if (at === null) return null;
-  const hasTenants = () => listRowTenantPorts(deployment, at.row).length > 0;
-  return getOrCreate(getTaggedRowCache(deployment), at.row.uuid, hasTenants) ? at.row : null;
+  const isSharing = () => listRowTenantPorts(deployment, at.row).length > 0;
+  return getOrCreate(getSharingRowCache(deployment), at.row.uuid, isSharing) ? at.row : null;
 }
 
 /** The results by row UUID. All tenants trace to a provider switch, and each lookup visits all of its routers. */
-const getTaggedRowCache = memoizeByIdentity((_: DeploymentState) => new Map<string, boolean>());
+const getSharingRowCache = memoizeByIdentity((_: DeploymentState) => new Map<string, boolean>());
 
 function findMissedRoute(
   deployment: DeploymentState,
@@ -110,7 +110,7 @@ function findMissedRoute(
   const target = isAddressed ? to.at : null;
   if (target?.zone === zone) return null;
   const destination = formatAddress(packet.destination);
-  const addressee = trace.addressee ?? (isAddressed ? findTaggedRow(deployment, to) : null);
+  const addressee = trace.addressee ?? (isAddressed ? findSharingRow(deployment, to) : null);
   const explanation = explainMissingRoute(deployment, zone, router.name, destination, addressee);
   const { prefix, paths } = explanation;
   const owner = target?.zone ?? paths.find((path) => path.zone !== zone)?.zone;

@@ -1,5 +1,6 @@
 import type { RouteQuery } from "#analysis/explain/index";
 import {
+  assessesFilter,
   collectStoredPrefixes,
   explainRoute,
   isWithinConfiguredAggregate,
@@ -73,11 +74,13 @@ function findWiderNeed(
     (needsAllRoutes(deployment) || isWithinConfiguredAggregate(getAllDomainRows(deployment), text))
   )
     return { domains };
+  const from = query.from && resolveRouterSelector(deployment, query.from);
+  const to = query.to && resolveRouterSelector(deployment, query.to);
+  if (routePrefixes && assessesFilter(explainRoute(deployment, { text, from, to }))) return { domains };
   if (domains === null || deployment.dumps.omittedDatapaths?.every((count) => count === 0)) return null;
   if (lacksRouter(deployment, query)) return { ...EVERYTHING, routePrefixes };
   if (!domains.isInterconnection) return null;
   // A router that is not interconnected may have the prefix, or a more specific network for the address.
-  const from = query.from && resolveRouterSelector(deployment, query.from);
   const { paths, prefix } = explainRoute(deployment, { text, from, to: null });
   const length = parsePrefix(prefix ?? "")?.length ?? 0;
   const isFound = paths.length > 0 && (prefix === text || length > 0);

@@ -9,7 +9,12 @@ import type {
   RuleResult,
   UnattachedLearner,
 } from "#analysis/explain/index";
-import { listFailedRules, PARTICIPATION_RULES, prefersDynamicRoute } from "#analysis/explain/index";
+import {
+  isFilteredAsIntended,
+  listFailedRules,
+  PARTICIPATION_RULES,
+  prefersDynamicRoute,
+} from "#analysis/explain/index";
 import { describeRouteTag, networkKey } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { formatCommandLine, toPrintable } from "#core/util/printable";
@@ -107,7 +112,7 @@ function describeOutcome(what: string, found: RouteExplanation): string {
       const advertisers = formatTruncatedNames([...new Set(found.paths.map(formatRouterName))]);
       const backups = describeBackups(found);
       const isAlone = backups === "" && found.paths.every(({ learnResults }) => learnResults.length === 0);
-      return `${what} is advertised by ${advertisers}${isAlone ? ", but there is no other router to learn it" : ""}.${backups}`;
+      return `${what} is advertised by ${advertisers}${isAlone ? ", but no other router is meant to learn it" : ""}.${backups}`;
     }
     case "not-found":
       return routers.length === 0
@@ -120,7 +125,7 @@ function describeOutcome(what: string, found: RouteExplanation): string {
     }
     case "rejected": {
       const some = learners.length === 0 ? "" : ` It is learned by ${formatTruncatedNames(learners)}.`;
-      return `${what} ${toPrintable(describeRejection(found))}.${some}${describeLeftoverRoutes(routers)}`;
+      return `${what} ${toPrintable(describeRejection(found))}.${describeIntent(found)}${some}${describeLeftoverRoutes(routers)}`;
     }
   }
 }
@@ -187,6 +192,18 @@ function formatUnusedRouteSuffix(routers: readonly RouterOutcome[]): string {
   const ignoredClause =
     ignored.length === 0 ? "" : `, but ovn-northd ignores it on ${formatTruncatedNames(ignored)}`;
   return ignoredClause + formatClause(unused, "the traffic") + formatClause(partly, "some traffic");
+}
+
+/** Reports that the filters reject a route only between routers that are not meant to reach each other. */
+function describeIntent({ paths }: RouteExplanation): string {
+  const missing = paths.flatMap((path) =>
+    path.learnResults.flatMap((result) =>
+      result.port === null || result.state === "learned" ? [] : [[path, result].some(isFilteredAsIntended)],
+    ),
+  );
+  return missing.length > 0 && !missing.includes(false)
+    ? " It is filtered as intended: the routers are not meant to reach each other."
+    : "";
 }
 
 function describeRejection({ paths, routers }: RouteExplanation): string {
@@ -269,12 +286,19 @@ const DOCTOR_REASONS: ReadonlySet<string> = new Set([
 
 function formatRouteFix(
   zone: string,
-  { command, admits }: NonNullable<RuleResult["fix"]>,
+  { command, admits, condition }: NonNullable<RuleResult["fix"]>,
   ctlTargets?: CtlTargets,
 ): string {
   const effect = admits === undefined ? "" : `\n  This admits ${toPrintable(admits)}.`;
-  return `Next, in ${toPrintable(zone)}: ${formatCommandLine(addCtlTarget({ zone, argv: command }, ctlTargets))}${effect}`;
+  const caveat = condition === undefined ? "" : `\n  Only if ${toPrintable(condition)}.`;
+  return `Next, in ${toPrintable(zone)}: ${formatCommandLine(addCtlTarget({ zone, argv: command }, ctlTargets))}${effect}${caveat}`;
 }
+
+/** The effects for which the fix of a filter is withheld. */
+const WITHHELD_FIX_NOTES = {
+  "opens-tenant": "connect routers that are not meant to reach each other",
+  "violates-assertion": "admit traffic that an assertion forbids",
+};
 
 function suggestAttach({ zone, router }: RouterSelector): string[] {
   const argv = suggestArgv("attach", `${zone}/${router ?? "ROUTER"}`, "SWITCH");
@@ -305,7 +329,11 @@ export function suggestRouteCommands(
     [path, ...path.learnResults].flatMap(({ zone, checks }) => {
       const stop = checks.find(({ state }) => state === "rejected");
       if (stop?.fix !== undefined) return [formatRouteFix(zone, stop.fix, ctlTargets)];
-      if (stop === undefined) return [];
+      if (stop === undefined || stop.fixWithheld === "intended") return [];
+      if (stop.fixWithheld !== undefined) {
+        const filter = toPrintable(`${stop.decidedBy?.option} in ${zone}`);
+        return [`No fix: widening ${filter} would ${WITHHELD_FIX_NOTES[stop.fixWithheld]}.`];
+      }
       // `status` does not report a router that is merely not attached.
       if (stop.reason === "no-transit-port")
         return paths.every(({ transitSwitch }) => transitSwitch === null) ? suggestAttach(path) : [];

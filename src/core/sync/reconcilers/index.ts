@@ -22,7 +22,7 @@ export { findLearnRejection, isLearningEnabled } from "./routes/learning-rules.t
 export { listContributors } from "./routes/route-candidates.ts";
 export type { EvaluatedCandidate } from "./routes/route-evaluation.ts";
 export { evaluateCandidates, evaluateOffers } from "./routes/route-evaluation.ts";
-export { getDenyListOption, passesPrefixRules } from "./routes/route-filters.ts";
+export { getDenyListOption, listPrefixRejections, passesPrefixRules } from "./routes/route-filters.ts";
 export { ROUTE_QUOTA } from "./routes/route-guards.ts";
 export { usesUsableOnly } from "./routes/tables.ts";
 export { countSkippedOffers } from "./routes/tag-index.ts";

@@ -71,7 +71,7 @@ test("two attached routers learn each other's routes, and attach is idempotent",
   expect(await runOvnIc(sandbox, "attach", ...args, "--yes")).toEqual(STILL_UNCLAIMED);
   const alone = await runOvnIc(sandbox, "attach", ...args, "--yes", "--wait");
   expect(alone.stdout).toMatch(
-    /\n10\.0\.1\.0\/24 is advertised by az1\/lr1, but there is no other router to learn it\.\n$/,
+    /\n10\.0\.1\.0\/24 is advertised by az1\/lr1, but no other router is meant to learn it\.\n$/,
   );
   expect(alone.status).toBe(0);
   // The new routes share their prefixes with the routes via ts1, so attach waits for the gateway.

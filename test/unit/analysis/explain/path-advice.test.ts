@@ -59,7 +59,10 @@ test.each<[string, (fixture: DeploymentFixture) => DeploymentFixture]>([
 });
 
 test("the advice for a destination does not admit another tenant's route to the same prefix", () => {
-  const fixture = setPortOptions({ "ic-route-learn-tag-rules": "allow:redd" })(buildUnlearned())
+  const fixture = setPortOptions({ "ic-route-tag": "red", "ic-route-learn-tag-rules": "allow:redd" })(
+    buildUnlearned(),
+  )
+    .set("az2.nb", "Logical_Router_Port", "lr2-ts1", { options: { "ic-route-tag": "red" } })
     .set("ic.sb", "Route", "az2", { external_ids: { "ic-route-tag": "red" } })
     .add("ic.sb", "Availability_Zone", { name: "az3" })
     .add("ic.sb", "Route", {
@@ -71,10 +74,10 @@ test("the advice for a destination does not admit another tenant's route to the 
       external_ids: { "ic-route-tag": "blue" },
     });
   const [table, name] = ["Logical_Router_Port", "lr2-ls1"];
-  expect(advise(fixture)).toHaveLength(2);
-  expect(advise(fixture, { database: "nb", table, uuid: nbUuid(table, name), name })).toEqual([
-    expect.stringContaining("This admits all routes with tag red, on port lr1-ts1."),
-  ]);
+  for (const owner of [null, { database: "nb", table, uuid: nbUuid(table, name), name } as const])
+    expect(advise(fixture, owner)).toEqual([
+      expect.stringContaining("This admits all routes with tag red, on port lr1-ts1."),
+    ]);
 });
 
 test.each([
@@ -83,6 +86,8 @@ test.each([
 ])("a tagged port whose allow rule rejects %s gets advice only for its own", (_, tag, count) => {
   const options = { "ic-route-tag": "red", "ic-route-learn-tag-rules": "allow:services" };
   const external_ids = { "ic-route-tag": tag };
-  const fixture = setPortOptions(options)(buildUnlearned()).set("ic.sb", "Route", "az2", { external_ids });
+  const fixture = setPortOptions(options)(buildUnlearned())
+    .set("ic.sb", "Route", "az2", { external_ids })
+    .set("az2.nb", "Logical_Router_Port", "lr2-ts1", { options: external_ids });
   expect(advise(fixture)).toHaveLength(count);
 });

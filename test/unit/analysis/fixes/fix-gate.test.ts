@@ -156,7 +156,7 @@ test.each<[string, NbWrite, object, string[]]>([
 
 test("an undo is printed even if it widens a filter", () => {
   const fix = [undoFix("az1", [allowDefault])];
-  expect(gateFixes(deployment, { severity: "warning", fix })).toBe(fix);
+  expect(gateFixes(deployment, { severity: "warning", fix })).toEqual(fix);
 });
 
 test("an undo makes each write once, and adds an element before it removes another", () => {

@@ -16,7 +16,7 @@ import {
   toRowRef,
 } from "#core/model/index";
 import { isExternalPort } from "#core/model/routing/next-hops";
-import { ROUTE_TAG_KEY, ROUTE_TAG_OPTION } from "#core/schema/keys/index";
+import { ROUTE_TAG_KEY } from "#core/schema/keys/index";
 import type { LogicalRouter } from "#core/schema/nb";
 import {
   DISCARD_WARNINGS,
@@ -108,16 +108,9 @@ function reportFilter(
   effect: string,
   router?: RowRef,
 ): Finding[] {
-  // On a switch that tenants share, the example should not be another tenant's route.
-  const hasOtherTag = ({ subject, decidedBy }: Diagnostic) =>
-    ROUTE_TAG_KEY.get(view.icSb.Route.get(subject.uuid)) !==
-    ROUTE_TAG_OPTION.get(view.nb.Logical_Router_Port.get(decidedBy?.uuid));
   const [first, ...others] = rejections
     .filter((rejection) => isFiltered(view, rejection))
-    .sort(
-      (left, right) =>
-        Number(hasOtherTag(left)) - Number(hasOtherTag(right)) || compareNatural(left.text, right.text),
-    );
+    .sort((left, right) => compareNatural(left.text, right.text));
   if (first?.decidedBy === undefined) return [];
   if (rejections.some(({ reason }) => UNUSABLE_REASONS.has(reason))) return [];
   const { reason, decidedBy, subject } = first;

@@ -4,7 +4,7 @@ import { explainRouteInTenants } from "#analysis/explain/index";
 import type { DeploymentOptions } from "#commands/icctl/databases/read-deployment";
 import { addDeploymentOptions } from "#commands/icctl/databases/read-deployment";
 import { readDeploymentForPrefix } from "#commands/icctl/databases/read-prefix";
-import { addScopeOptions } from "#commands/icctl/databases/scope-options";
+import { addScopeOptions, toDomainSelector } from "#commands/icctl/databases/scope-options";
 import { reportUnreadableZones } from "#commands/icctl/databases/unreadable-zones";
 import { describePeers } from "#commands/icctl/format/coverage";
 import { selectPalette } from "#commands/shared/colors";
@@ -78,7 +78,8 @@ async function runRouteExplain(text: string, options: ExplainOptions): Promise<n
   });
   const source = options.source ? requireRouterSelector(deployment, options.source) : null;
   const to = options.to ? requireRouterSelector(deployment, options.to) : null;
-  const matches = explainRouteInTenants(deployment, { text, from: source, to }, knownPrefixes);
+  const isScoped = toDomainSelector(options) !== null;
+  const matches = explainRouteInTenants(deployment, { text, from: source, to }, knownPrefixes, isScoped);
   const [found, ...otherMatches] = matches;
   // A database row can contain an invalid prefix, and the user may ask about that prefix. Therefore, reject
   // an invalid prefix only if it does not appear in any row.

@@ -232,9 +232,10 @@ function formatRuleRows(
   const passed = results.filter(({ state }) => state === "passed").length;
   const rejected = results.filter(({ state }) => state === "rejected");
   const next = first === undefined ? undefined : findNextFailedRule(results, first);
-  // A suppressed route and the backup for a dynamic route work as intended.
+  // A suppressed route, the backup for a dynamic route and a filter between tenants work as intended.
   const isBackup = first?.reason === "dynamic-route-wins" && next === undefined;
-  const needsFix = first !== undefined && first.reason !== "aggregated" && !isBackup;
+  const needsFix =
+    first !== undefined && first.reason !== "aggregated" && !isBackup && first.fixWithheld !== "intended";
   return [
     ...(passed === 0 ? [] : [["", RULE_STATE_LABELS.passed, formatCountedNoun(passed, "rule")]]),
     ...rejected.map((result) => ["", formatRuleState(result), formatRule(result)]),

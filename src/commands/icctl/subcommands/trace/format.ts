@@ -21,6 +21,7 @@ import { formatTextTable } from "#commands/shared/format/table";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { selectDistinct } from "#core/util/group-by";
 import { formatCommandLine, shellQuote, toPrintable } from "#core/util/printable";
+import type { Fix } from "#core/util/problem";
 import type { NameAnnotator } from "#deployment/names/neutron-names";
 import type { OvnTraceComparison } from "./ovn-trace.ts";
 
@@ -36,13 +37,17 @@ interface EndpointNames {
 
 /** Formats the verdict, the hops of the request and the reply, and the next steps. */
 export function formatTrace(
-  found: TraceResult & Partial<Pick<TrafficResult, "otherFamily">>,
+  found: TraceResult & Partial<Pick<TrafficResult, "otherFamily" | "leak">>,
   names: EndpointNames,
   verbose: boolean,
   palette: TerminalPalette,
 ): string {
-  const { forward, return: back } = found;
-  const next = [forward, back].flatMap((direction) => suggestCommands(direction, names, palette));
+  const { forward, return: back, leak } = found;
+  // The missing reply to a leak is not the fault.
+  const next =
+    leak === undefined
+      ? [forward, back].flatMap((direction) => suggestCommands(direction, names, palette))
+      : [formatFix(leak.fix, names.ctlTargets)];
   const hasReply = found.verdict !== "external" && back.paths.length > 0;
   const rows = [
     ...formatDirectionRows("forward", forward, verbose),
@@ -69,6 +74,9 @@ export function formatTrace(
     );
   return [
     `${palette.wrap(style(formatHeadline(found, names) + describeOtherFamily(found.verdict, found.otherFamily)))}\n${formatFailedComponents(found.failedComponents, palette)}`,
+    ...(leak
+      ? [`${palette.wrap(palette.warning(names.annotate(toPrintable(`Leak: ${leak.text}.`))))}\n`]
+      : []),
     ...(found.foreignMatches === 0 ? [] : [`${palette.wrap(describeForeignMatches(found))}\n`]),
     formatTextTable(["ZONE", "HOP", "DETAILS"], rows, palette, styles),
     ...(dependsOnUnderlay ? [`${palette.wrap(UNDERLAY_NOTE)}\n`] : []),
@@ -328,14 +336,15 @@ function suggestCommands(
         palette.wrap(`Route: ${annotate(formatRouteVerdict(first.explanation))}`),
         ...suggestRouteCommands(first.explanation, {}, ctlTargets),
       ];
-    if (first?.fix === undefined) return [];
-    const { zone, host, condition, isInspection } = first.fix;
-    let where = "";
-    if (host !== undefined) where = `, on ${host}`;
-    else if (zone !== null) where = `, in ${zone}`;
-    const caveat = condition === undefined ? "" : `\n  Only if ${toPrintable(condition)}.`;
-    return [
-      `${isInspection ? "Inspect" : "Next"}${toPrintable(where)}: ${formatCommandLine(addCtlTarget(first.fix, ctlTargets))}${caveat}`,
-    ];
+    return first?.fix === undefined ? [] : [formatFix(first.fix, ctlTargets)];
   });
+}
+
+function formatFix(fix: Fix, ctlTargets: CtlTargets | undefined): string {
+  const { zone, host, condition, isInspection } = fix;
+  let where = "";
+  if (host !== undefined) where = `, on ${host}`;
+  else if (zone !== null) where = `, in ${zone}`;
+  const caveat = condition === undefined ? "" : `\n  Only if ${toPrintable(condition)}.`;
+  return `${isInspection ? "Inspect" : "Next"}${toPrintable(where)}: ${formatCommandLine(addCtlTarget(fix, ctlTargets))}${caveat}`;
 }

@@ -84,6 +84,17 @@ export function passesPrefixRules(
   return PREFIX_RULES[direction].every(({ check }) => check({ ...input, plan: DISCARD_WARNINGS }) === null);
 }
 
+/** Like `passesPrefixRules`, but lists every rejection. */
+export function listPrefixRejections(
+  direction: RouteDirection,
+  input: Omit<PrefixRuleContext, "plan">,
+): RouteRejection[] {
+  const context = { ...input, plan: DISCARD_WARNINGS };
+  return PREFIX_RULES[direction].flatMap(
+    ({ check, checkAll }) => checkAll?.(context) ?? check(context) ?? [],
+  );
+}
+
 function createPrefixRule(
   reason: RouteReason,
   matches: (prefix: Prefix) => boolean,
