@@ -32,6 +32,8 @@ export interface ChangeToDiagnose extends SimulatedChange {
   readonly paths: PathPrediction | null;
   /** The zones that the change only reconnects. Most checks could not see their findings before. */
   readonly recovering: readonly string[];
+  /** Whether the change drains or undrains a gateway. */
+  readonly isGatewayDrain?: boolean;
 }
 
 interface ChangeDiagnosis {
@@ -194,6 +196,7 @@ function createJudge(
     const check = getCheck(finding.code);
     const broken = brokenBy.get(finding) ?? [];
     if (broken.length === 0 && !(added.has(finding) && isSimulated(check))) return "ignore";
+    if (change.isGatewayDrain && check.inChange?.isToleratedInDrain) return "warn";
     const zone = finding.zone ?? "";
     const isRecovering = recovering.includes(zone) && getAssertionKind(check) === undefined;
     if (!isRecovering && broken.some(({ wasUsed }) => wasUsed)) return "refuse";

@@ -197,6 +197,13 @@ export const FAULT_CATALOG: Readonly<Record<FaultKind, CatalogEntry>> = {
     text: "A packet needs a localnet port to reach a gateway chassis, and the switch has none.",
     fix: null,
   },
+  "gateways-differ": {
+    verdict: "broken",
+    subject: "tenant",
+    code: "IC0428",
+    text: "Two routers of one zone have their ports on a transit switch on different gateways.",
+    fix: null,
+  },
   "no-bridge-mapping": {
     verdict: "broken",
     subject: "tenant",

@@ -3,6 +3,7 @@
 import type { DatabaseName } from "#core/model/index";
 import type { ForwardingDiff, ForwardingState } from "#core/sync/impact/forwarding-state";
 import type { RowDescription } from "#core/sync/plan/index";
+import type { Severity } from "#core/util/severity";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
 import type { Finding } from "./finding.ts";
 
@@ -38,6 +39,7 @@ export type ChangeVerdict = "refuse" | "warn" | "ignore";
 export interface ExcusableFinding {
   readonly id: string;
   readonly text: string;
+  readonly severity?: Severity;
   readonly zone?: string | null;
   readonly rows?: Finding["rows"];
   /** Absent if the finding breaks no path. */

@@ -109,6 +109,8 @@ function describeEffect(first: ReachabilityChange, changes: readonly Reachabilit
       return `${describeLoss(first.grade)}${reason}`;
     case "unknown":
       return `with an unknown result${reason}`;
+    case "isolated":
+      return "closed, as an assertion requires";
     case "gained":
       return "gained";
     case "moved":

@@ -89,7 +89,7 @@ export interface PathGroup extends PathSet {
   readonly isOneWay?: true;
 }
 
-/** The passage of a request or a reply from one zone to another. */
+/** The passage of a request or a reply from one zone to another, or between the two routers of a local path. */
 export interface PathCrossing {
   /** The name of the transit switch or transit router. */
   readonly transit: string;
@@ -102,7 +102,7 @@ export interface CrossingEnd {
   readonly zone: string;
   /** The port on the transit switch or transit router. */
   readonly port: string;
-  /** null if the chassis is not known. */
+  /** null if the chassis is not known, or if both ends are in one zone. */
   readonly gateway: string | null;
 }
 
@@ -117,17 +117,19 @@ export interface Reachability {
  * The effect of a change on a set of paths.
  *
  * - `lost`, `gained`: some traffic has stopped or started working.
+ * - `isolated`: traffic that an `unreachable` assertion forbids has stopped working, which is no loss.
  * - `redundancy-lost`: all traffic still works, but over fewer gateways or transit switches.
  * - `moved`: all traffic still works, and uses another gateway or transit switch.
  * - `unknown`: traffic may have been lost. The verdict is unknown before or after the change, or the routes of a
  *   path with a failing branch have changed.
  */
-export type ReachabilityEffect = "lost" | "unknown" | "redundancy-lost" | "moved" | "gained";
+export type ReachabilityEffect = "lost" | "unknown" | "redundancy-lost" | "isolated" | "moved" | "gained";
 
 /** All values of `ReachabilityEffect`, from the most to the least severe. */
 export const EFFECTS_BY_SEVERITY: readonly ReachabilityEffect[] = [
   "lost",
   "unknown",
+  "isolated",
   "redundancy-lost",
   "moved",
   "gained",
@@ -140,6 +142,7 @@ export const LOSS_GRADES = ["closed", "removed", "unknown", "narrowed", "retired
  * The extent of a loss. `ovn-icctl doctor --explain IC0655` has the exact rules.
  *
  * - `retired`: a zone at one end is drained or decommissioned, or the switch, VIP or VM at one end was deleted.
+ *   A local path that worked only during a drain or a failover has this grade too.
  * - `removed`: a connection between the ends was deleted, or a next hop or the last backend of a VIP is not running.
  * - `closed`: all TCP traffic or all UDP traffic is lost, for the network or for one of its VMs.
  * - `unknown`: some traffic can no longer be evaluated, or a peer has withdrawn the network.
@@ -175,6 +178,11 @@ export function listEnds({ sources, destinations }: PathSet): PathNetwork[] {
 /** Returns the zone of the sources and the zone of the destinations. */
 export function listEndZones(set: PathSet): string[] {
   return listEnds(set).map(({ zone }) => zone);
+}
+
+/** Checks whether a set joins two routers of one zone. */
+export function isLocalPath({ sources, destinations }: PathSet): boolean {
+  return sources[0]?.zone === destinations[0]?.zone;
 }
 
 /** Orders networks by zone, router and prefix. */

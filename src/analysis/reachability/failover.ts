@@ -9,7 +9,7 @@ import { keepDownGateways } from "#deployment/gateways/bypassed-gateways";
 import type { ResolvedTransitPort } from "#deployment/ports/resolved-ports";
 import { DeploymentState, withMemoizationInSteps } from "#deployment/state/deployment-state";
 import type { PathCause } from "../paths/paths.ts";
-import { countPaths } from "../paths/paths.ts";
+import { countPaths, isLocalPath } from "../paths/paths.ts";
 import { getDomainLayout } from "../trace/index.ts";
 import type { DomainState } from "./ends/domains.ts";
 import { comparePairWith, getProbedPairs, traceInStates } from "./probed-paths.ts";
@@ -82,8 +82,12 @@ function* simulateFailovers(
   return losses;
 }
 
-/** Lists the transit ports that a set of paths uses. The ports of an unknown path are represented by its routers. */
+/**
+ * Lists the transit ports that a set of paths between zones uses. The ports of an unknown path are represented by its
+ * routers. Local paths do not count, because their ports are free to have different standbys.
+ */
 export function listUsageKeys({ sources, destinations, results: [results] }: ProbedPaths): string[] {
+  if (isLocalPath({ sources, destinations })) return [];
   const routers = [sources[0], destinations[0]].map((end) => joinKey(end?.zone ?? "", end?.router ?? ""));
   const keys = (results ?? []).flatMap((result) => [
     ...[...result.crossings.values()].flatMap(({ from, to }) => [from.port, to.port]),

@@ -1,5 +1,5 @@
 /**
- * Determines which networks can reach each other across zones, how two states differ in that, and whether the
+ * Determines which networks can reach each other through transits, how two states differ in that, and whether the
  * stored assertions hold. `../paths` has the types of the results, and the functions that count and describe them.
  *
  * | Directory    | Contents                                                                     |
@@ -29,8 +29,6 @@ export { findBackendLosses } from "./backends.ts";
 export { findDeclaredChassisFault } from "./ends/lost-attachments.ts";
 export type { OtherFamilyTrace, TrafficResult } from "./family-traces.ts";
 export { traceTraffic } from "./family-traces.ts";
-export type { PathSetFilter } from "./local-paths.ts";
-export { analyzeLocalPaths, hasLocalPaths } from "./local-paths.ts";
 export { getProbedPairs } from "./probed-paths.ts";
 export { formatTraceArguments } from "./probes/probes.ts";
 export { analyzeReachability, analyzeReachabilityInSteps } from "./reachability.ts";

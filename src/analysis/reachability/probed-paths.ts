@@ -20,12 +20,15 @@ import { groupDomains } from "./ends/domains.ts";
 import type { EndGroup, PathRouter } from "./ends/end-groups.ts";
 import { areTenantsLinked, listEndGroups } from "./ends/end-groups.ts";
 import { isBehindGateway } from "./ends/hosts.ts";
+import { usesInterconnection } from "./ends/local-paths.ts";
 import type { LocatedNetwork, PathEnd } from "./ends/networks.ts";
 import { isSource } from "./ends/networks.ts";
 import { findNarrowResults, findPartialLoss } from "./losses/extent.ts";
+import { markForbiddenTraffic } from "./losses/forbidden-traffic.ts";
 import type { PacketField, PacketSet, PacketSpace } from "./packets/packet-space.ts";
 import { NO_PACKETS } from "./packets/packet-space.ts";
 import { SetTree } from "./packets/set-tree.ts";
+import { separateCommonNetworks } from "./probes/common-networks.ts";
 import type { ProbedPair, ProbedPaths, StateResults } from "./probes/pair-results.ts";
 import type { ProbeResult } from "./probes/probes.ts";
 import {
@@ -53,9 +56,6 @@ const MAX_RETAINED_SETS = 1_000_000;
 /** Selects the domains to evaluate. A domain that is selected in one state is evaluated in all. */
 export type DomainFilter = (domain: DomainState) => boolean;
 
-/** Selects the pairs of groups to evaluate. */
-export type PairFilter = (from: EndGroup, to: EndGroup) => boolean;
-
 /** Evaluates one state. Each domain is evaluated at most once, so the verdicts and the failovers share the result. */
 export function getProbedPairs(
   state: DeploymentState,
@@ -78,7 +78,7 @@ export const getDomainGroups = memoizeByIdentity((state: DeploymentState) =>
 );
 
 const getGroupPairs = memoizeSteps(({ state, domains }: { state: DeploymentState; domains: DomainState[] }) =>
-  probeDomains(domains, [[0, state]], isBetweenZones),
+  probeDomains(domains, [[0, state]]),
 );
 
 /** Evaluates a pair of `getProbedPairs` in its state, and in a copy that differs only in its port bindings. */
@@ -95,23 +95,20 @@ export function comparePairWith(
 
 /**
  * Traces the same requests in each state of a deployment.
- * @param isLocalPairSelected selects the pairs within one zone that are evaluated in addition
  * @param move the only difference between the first and the second state, if it is known
  */
 export function probePairs(
   deployments: readonly DeploymentState[],
   isSelected: (domains: readonly DomainState[]) => boolean = () => true,
-  isLocalPairSelected: PairFilter = () => false,
   move?: GatewayMove,
 ): Steps<ProbedPair[]> {
   const states = deployments.map(
     (deployment, i): IndexedState => [i, deployment, i === 1 ? move : undefined],
   );
-  const isPairSelected: PairFilter = (from, to) => isBetweenZones(from, to) || isLocalPairSelected(from, to);
   function* probeAll(): Steps<ProbedPair[]> {
     const pairs: ProbedPair[][] = [];
     for (const domains of groupDomains(deployments))
-      if (isSelected(domains)) pairs.push(yield* probeDomains(domains, states, isPairSelected));
+      if (isSelected(domains)) pairs.push(yield* probeDomains(domains, states));
     return pairs.flat();
   }
   let steps = probeAll();
@@ -119,63 +116,38 @@ export function probePairs(
   return steps;
 }
 
-/** Checks whether two groups are in different zones. */
-export function isBetweenZones(from: EndGroup, to: EndGroup): boolean {
-  return from.zone !== to.zone;
+/**
+ * Checks whether two groups have paths in any state. Such a pair is traced in all states that have both ends, because
+ * two routers that no longer meet on a transit can still reach each other within their zone.
+ */
+export function hasPaths(from: EndGroup, to: EndGroup, states: readonly IndexedState[]): boolean {
+  return (
+    areTenantsLinked(from, to) &&
+    states.some(([i]) => findPathEnds(from.states[i], to.states[i]) && usesInterconnection(from, to, i))
+  );
 }
 
-/** Cached, because the search for local paths follows the analysis of the paths between zones. */
-const getEndGroups = memoizeByIdentity(listEndGroups);
-
-/** Yields each source of one family with its selected destinations, without tracing a packet. */
-function* iterateSources(
-  groups: readonly EndGroup[],
-  states: readonly IndexedState[],
-  isPairSelected: PairFilter,
-): Generator<readonly [from: EndGroup, destinations: EndGroup[]]> {
-  // The first destination of a shared result supplies its text, which must not depend on the order of the rows.
-  const sorted = groups.toSorted((left, right) => compareNetworks(left.networks[0], right.networks[0]));
-  for (const from of groups.filter((from) => from.states.some((state) => state && isSource(state))))
-    yield [
-      from,
-      sorted
-        .filter((to) => areTenantsLinked(from, to) && isPairSelected(from, to))
-        .filter((to) => states.some(([i]) => findPathEnds(from.states[i], to.states[i]))),
-    ];
-}
-
-function groupEndsByFamily(domains: readonly DomainState[]): Map<4 | 6, EndGroup[]> {
-  return groupByKeys(getEndGroups(domains), ({ family }) => [family]);
-}
-
-/** Checks whether `probeDomains` would return any pair. Traces no packet. */
-export function hasSelectedPair(
+/** Traces the pairs of one group of domains. */
+function* probeDomains(
   domains: readonly DomainState[],
   states: readonly IndexedState[],
-  isPairSelected: PairFilter,
-): boolean {
-  for (const groups of groupEndsByFamily(domains).values())
-    for (const [, destinations] of iterateSources(groups, states, isPairSelected))
-      if (destinations.length > 0) return true;
-  return false;
-}
-
-/** Traces the selected pairs of one group of domains. */
-export function* probeDomains(
-  domains: readonly DomainState[],
-  states: readonly IndexedState[],
-  isPairSelected: PairFilter,
 ): Steps<ProbedPair[]> {
   const pairs: ProbedPair[] = [];
-  for (const [family, groups] of groupEndsByFamily(domains)) {
+  for (const [family, groups] of groupByKeys(listEndGroups(domains), ({ family }) => [family])) {
     let classifier = new TrafficClassifier(family);
-    for (const [from, destinations] of iterateSources(groups, states, isPairSelected)) {
+    // The first destination of a shared result supplies its text, which must not depend on the order of the rows.
+    const sorted = groups.toSorted((left, right) => compareNetworks(left.networks[0], right.networks[0]));
+    for (const from of groups.filter((group) => group.states.some((state) => state && isSource(state)))) {
       const stopped = new StoppedPairs((probe) => traceInStates(probe, states));
-      for (const to of destinations) {
+      for (const to of sorted.filter((group) => hasPaths(from, group, states))) {
         if (classifier.space.size > MAX_RETAINED_SETS) classifier = new TrafficClassifier(family);
-        if (stopped.addDestination(classifier, to)) continue;
+        // The destinations of a shared result must have their paths in the same states.
+        const canShare = states.every(
+          ([i]) => usesInterconnection(from, to, i) || !findPathEnds(from.states[i], to.states[i]),
+        );
+        if (canShare && stopped.addDestination(classifier, to)) continue;
         const pair = probePair(classifier, { transits: listPathTransits(from, to), from, to }, states);
-        pairs.push(stopped.addPair(pair));
+        pairs.push(canShare ? stopped.addPair(pair) : pair);
         yield;
       }
     }
@@ -221,12 +193,20 @@ export function probePair(
     if (states.length === 1) dependencies.push(listChassisDependencies(traced.lookups[0]?.lookups ?? []));
     return traced;
   });
-  const paths = groupPaths(classifier.space, from, to, classes).map(({ sources, destinations, own }) => ({
-    transits,
-    sources,
-    destinations,
-    results: states.map((_, i) => (own[0]?.result[i] ? own.flatMap(({ result }) => result[i] ?? []) : null)),
-  }));
+  const { space } = classifier;
+  const after = states.find(([i]) => i > 0)?.[1];
+  const marked = after ? markForbiddenTraffic(after, space, [from, to], classes) : classes;
+  const indexes = states.map(([i]) => i);
+  const paths = groupPaths(space, from, to, marked)
+    .map(({ sources, destinations, own }) => ({
+      transits,
+      sources,
+      destinations,
+      results: states.map((_, i) =>
+        own[0]?.result[i] ? own.flatMap(({ result }) => result[i] ?? []) : null,
+      ),
+    }))
+    .flatMap((own) => (from.zone === to.zone ? separateCommonNetworks(own, from, to, indexes) : own));
   return {
     transits,
     from,
@@ -234,9 +214,9 @@ export function probePair(
     paths,
     dependencies: dependencies.flat(),
     ...(classes.length > 1 &&
-      states.some(([i]) => i > 0) && {
-        partialLoss: findPartialLoss(classifier.space, classes),
-        narrowResults: findNarrowResults(classifier.space, classes),
+      after && {
+        partialLoss: findPartialLoss(space, marked),
+        narrowResults: findNarrowResults(space, classes),
       }),
     classes: classes.map(({ result, probes }) => ({ result, probes })),
   };
@@ -257,9 +237,7 @@ export function traceInStates(probe: Probe, states: readonly IndexedState[]): Tr
     const own = { domain: ends[0].domain, lookups: [] };
     lookups.push(own);
     const [source, destination] = ends;
-    // A comparison of two states needs only the delivery of a pair within one zone, and no verdict.
-    const isLocal = !isChange && source.zone === destination.zone;
-    const probed = runPathProbe(deployment, source, destination, probe, own.lookups, isLocal);
+    const probed = runPathProbe(deployment, source, destination, probe, own.lookups);
     if (isChange && earlier?.works) recordNamedRules(own.lookups, probed.causes.filter(isIntended));
     // A network whose prefix several zones use has no paths. A change can still deliver another tenant's
     // requests to it, so trace the request again as if the prefix were unique.

@@ -1,5 +1,5 @@
 /**
- * Computes which networks can reach each other across zones, and how two states differ.
+ * Computes which networks can reach each other through the interconnection, and how two states differ.
  *
  * The number of paths grows with the square of the number of networks, so several mechanisms let one trace
  * stand for many. A mechanism that needs an invariant of its own is worth maintaining only if it halves the
@@ -24,17 +24,18 @@ import { listRoutingDomains } from "#deployment/domains/routing-domains";
 import { DEPLOYMENT, DeploymentState, isPeer, listPeerZones } from "#deployment/state/deployment-state";
 import { omitIgnoredOptions } from "#deployment/state/ignored-options";
 import type { PathCause, PathGroup, PathVerdict, Reachability, ReachabilityChange } from "../paths/paths.ts";
-import { EFFECTS_BY_SEVERITY, getCauseKey, PATH_VERDICTS } from "../paths/paths.ts";
+import { EFFECTS_BY_SEVERITY, getCauseKey, isLocalPath, PATH_VERDICTS } from "../paths/paths.ts";
 import { omitObservedFaults } from "../trace/index.ts";
 import { restrictBackendLosses } from "./backends.ts";
 import { selectComparedDomains } from "./compared-domains.ts";
 import type { DomainState } from "./ends/domains.ts";
-import { selectChangedLocalPairs } from "./local-pairs.ts";
+import { usesInterconnection } from "./ends/local-paths.ts";
+import { workedByChance } from "./losses/chance-colocation.ts";
 import type { ComparedStates } from "./losses/compared-states.ts";
 import { withMemoizationInBoth } from "./losses/compared-states.ts";
 import { LossGrader } from "./losses/grader.ts";
 import type { DomainFilter } from "./probed-paths.ts";
-import { getProbedPairs, isBetweenZones, probePairs } from "./probed-paths.ts";
+import { getProbedPairs, probePairs } from "./probed-paths.ts";
 import {
   collectCrossings,
   compareProbe,
@@ -51,8 +52,9 @@ import { listRoutedPairs } from "./router-pairs.ts";
 import { findGatewayMove } from "./sharing/gateway-moves.ts";
 
 /**
- * Evaluates every path between two zones of a routing domain with the pipeline of `ovn-icctl trace`. No packets are
- * sent. The cost follows the number of address classes that the routers distinguish, not the number of paths.
+ * Evaluates every path of a routing domain with the pipeline of `ovn-icctl trace`: between two zones, and between two
+ * routers of one zone that meet on a transit. No packets are sent. The cost follows the number of address classes
+ * that the routers distinguish, not the number of paths.
  *
  * @example
  * const broken = analyzeReachability(deployment).groups.filter(({ verdict }) => verdict === "broken");
@@ -82,7 +84,7 @@ export function buildReachability(
   index: number,
 ): Reachability {
   const groups = pairs
-    .filter(({ from, to }) => isBetweenZones(from, to))
+    .filter(({ from, to }) => usesInterconnection(from, to, index))
     .filter(({ from, to }) => from.states[index] !== undefined && to.states[index] !== undefined)
     .flatMap(({ from, paths }) =>
       paths.flatMap((own) => {
@@ -96,10 +98,10 @@ export function buildReachability(
 }
 
 /** Combines the results of all classes of traffic on some paths, in one state. */
-export function buildPathGroup(
+function buildPathGroup(
   { transits, sources, destinations }: ProbedPaths,
   results: readonly ProbeResult[],
-  startsAtPeer = false,
+  startsAtPeer: boolean,
 ): PathGroup {
   return {
     transits,
@@ -177,7 +179,6 @@ export interface NewlyBrokenPaths extends PathGroup {
 export interface PathPrediction {
   readonly changes: readonly ReachabilityChange[];
   readonly broken: readonly NewlyBrokenPaths[];
-  /** Unlike the paths, these include the pairs within one zone that the change can affect. */
   readonly routed: readonly RouterPair[];
 }
 
@@ -205,12 +206,7 @@ export function predictReachability(
   };
   const states = [before.withOptionalIc(), after.withOptionalIc()] as const;
   const all = runSteps(
-    probePairs(
-      states,
-      select,
-      selectChangedLocalPairs(before),
-      onlyMovesPorts ? findGatewayMove(before, after) : undefined,
-    ),
+    probePairs(states, select, onlyMovesPorts ? findGatewayMove(before, after) : undefined),
   );
   restrictBackendLosses([before, after], selected.flat());
   for (const [index, state] of [before, after].entries())
@@ -220,12 +216,10 @@ export function predictReachability(
 
 /** Compares the results of pairs that were probed in two states. */
 export function buildPrediction(states: ComparedStates, all: readonly ProbedPair[]): PathPrediction {
-  const pairs = all
-    .filter(({ from, to }) => isBetweenZones(from, to))
-    .map((pair) => ({ ...pair, paths: pair.paths.filter(mayDiffer) }));
+  const pairs = all.map((pair) => ({ ...pair, paths: pair.paths.filter(mayDiffer) }));
   return {
     changes: listChanges(states, pairs),
-    broken: pairs.flatMap(({ paths }) => paths.flatMap(findNewlyBrokenPaths)),
+    broken: pairs.flatMap(({ paths }) => paths.flatMap((own) => findNewlyBrokenPaths(states[0], own))),
     routed: listRoutedPairs(all),
   };
 }
@@ -236,16 +230,17 @@ function mayDiffer({ results: [before, after] }: ProbedPaths): boolean {
   return before?.map(getResultKey).join() !== after?.map(getResultKey).join();
 }
 
-function findNewlyBrokenPaths({
-  transits,
-  sources,
-  destinations,
-  results: [before, after],
-}: ProbedPaths): NewlyBrokenPaths[] {
+function findNewlyBrokenPaths(
+  earlier: DeploymentState,
+  { transits, sources, destinations, results: [before, after] }: ProbedPaths,
+): NewlyBrokenPaths[] {
   const affected = (after ?? []).flatMap((now, i) => {
     const old = before?.[i] ?? NO_PATH;
     const causes = listNewFaults(old, now);
-    return causes.length === 0 ? [] : { ...now, causes, wasUsed: old.works || isUnknown(old) };
+    if (causes.length === 0) return [];
+    const wasUsed =
+      (old.works || isUnknown(old)) && !workedByChance(earlier, [...old.crossings.values()], causes);
+    return { ...now, causes, wasUsed: wasUsed && !old.isForbidden };
   });
   if (affected.length === 0) return [];
   return [
@@ -302,6 +297,9 @@ function comparePaths({
   const now = affected.map((probe) => probe.now);
   const oldCrossings = collectCrossings(old);
   const newCrossings = collectCrossings(now);
+  // Traffic that uses a link within the zone neither starts nor ends with the attachment of its routers.
+  const isOverLink = oldCrossings.size + newCrossings.size === 0 && isLocalPath({ sources, destinations });
+  if (isOverLink && (before === null || after === null)) return [];
   // The first cause is reported as the reason, so it should belong to a probe that has changed.
   const worse = affected.filter((probe) => mayDropMore(probe.old, probe.now)).map((probe) => probe.now);
   const unknown = [...worse, ...now, ...old].filter(isUnknown);

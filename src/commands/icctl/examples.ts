@@ -34,7 +34,7 @@ export const EXAMPLES: Readonly<Record<string, readonly [string, string]>> = {
   ],
   "rbac schema": ["rbac schema ovn-ic-nb.ovsschema", "rbac schema ovn-ic-sb.ovsschema"],
   "rbac status": ["rbac status", "rbac status --json"],
-  reachability: ["reachability --from before.snap", "reachability --include-local -v"],
+  reachability: ["reachability --from before.snap", "reachability -v"],
   route: ["route list --zone az1", "route explain 10.0.2.0/24"],
   "route explain": ["route explain 10.0.2.0/24", "route explain 10.0.2.7 --to az1/lr1 -v"],
   "route list": ["route list --zone az1,az2", "route list --state filtered"],

@@ -49,7 +49,7 @@ export const SUBCOMMAND_GROUPS: Readonly<Record<string, Readonly<Record<string, 
       load: async () => (await import("./subcommands/doctor/command.ts")).doctorCommand(),
     },
     reachability: {
-      description: "Check every path between zones",
+      description: "Check every path through the interconnection",
       load: async () => (await import("./subcommands/reachability/command.ts")).reachabilityCommand(),
     },
     trace: {

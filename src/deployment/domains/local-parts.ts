@@ -2,7 +2,10 @@
 
 import type { ZoneView } from "#core/model/index";
 import { memoizeByIdentity } from "#core/model/index";
+import { findTransitSwitchOfRouterPort } from "#core/model/transit/transit-ports";
+import { TRANSIT_ROUTER_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter } from "#core/schema/nb";
+import { getOrCreate } from "#core/util/maps";
 import { listInterconnectionPorts } from "../ports/resolved-ports.ts";
 import type { DeploymentState } from "../state/deployment-state.ts";
 import type { RouterMember, RoutingDomain, RoutingDomainMember } from "./routing-domains.ts";
@@ -59,4 +62,41 @@ export function listAttachedRouters(deployment: DeploymentState, member: RouterM
     });
   const own = select([member]);
   return own.length > 0 ? own : select(listLinkedRouters(deployment, member));
+}
+
+/**
+ * Checks whether two routers of one zone and routing domain meet on a transit switch or transit router. Routers that
+ * are linked within their zone, such as a tenant's router and its gateway router, meet only if both have a port on it.
+ */
+export function meetOnTransit(deployment: DeploymentState, a: ZoneRouter, b: ZoneRouter): boolean {
+  if (a.router === b.router) return false;
+  const locate = getLocator(deployment)(a.view);
+  const [near, far] = [locate(a), locate(b)];
+  // The zone's copy of a transit router is in no part.
+  return (
+    near.part === null || near.part !== far.part || near.transits.some((name) => far.transits.includes(name))
+  );
+}
+
+/** Cached, because a router of a hub is in many pairs. */
+const getLocator = memoizeByIdentity((deployment: DeploymentState) =>
+  memoizeByIdentity((_: ZoneView) => {
+    const known = new Map<LogicalRouter, { part: RoutingDomain | null; transits: string[] }>();
+    return (owner: ZoneRouter) =>
+      getOrCreate(known, owner.router, () => ({
+        part: findLocalPart(deployment, { kind: "router", zone: owner.zone, uuid: owner.router._uuid }),
+        transits: listOwnTransits(owner),
+      }));
+  }),
+);
+
+/** Lists the transit switches and transit routers on which the router itself has a port. */
+function listOwnTransits({ view, router }: ZoneRouter): string[] {
+  const { routerPortByName, routerByPort } = view.nbIndexes;
+  return listInterconnectionPorts(view, router).flatMap(
+    (port) =>
+      findTransitSwitchOfRouterPort(view, port) ??
+      TRANSIT_ROUTER_OPTION.get(routerByPort.get(routerPortByName.get(port.peer)?._uuid)) ??
+      [],
+  );
 }

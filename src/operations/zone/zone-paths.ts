@@ -20,7 +20,9 @@ export function findZonePaths(deployment: DeploymentState, name: string): ZonePa
   const groups = analyzeReachability(deployment).groups.filter(
     (group) => listEndZones(group).includes(name) || group.crossings.some(({ to }) => to.zone === name),
   );
-  const byZone = groupByKeys(groups, (group) => listEndZones(group).filter((zone) => zone !== name));
+  const byZone = groupByKeys(groups, (group) =>
+    [...new Set(listEndZones(group))].filter((zone) => zone !== name),
+  );
   const [working, unknown] = [new Map<string, number>(), new Map<string, string>()];
   for (const [zone, own] of [...byZone].sort(([a], [b]) => (a < b ? -1 : 1))) {
     const count = countAllPaths(own.filter(({ crossings }) => crossings.length > 0));

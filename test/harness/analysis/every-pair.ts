@@ -3,20 +3,12 @@ import { expect } from "vitest";
 import type { PathCause, PathCrossing, PathGroup, PathSet } from "#analysis/paths/paths";
 import { getCauseKey } from "#analysis/paths/paths";
 import { groupDomains } from "#analysis/reachability/ends/domains";
-import { areTenantsLinked, EndGroup, listEndGroups } from "#analysis/reachability/ends/end-groups";
+import { EndGroup, listEndGroups } from "#analysis/reachability/ends/end-groups";
 import type { PathEnd } from "#analysis/reachability/ends/networks";
 import { getOfferTest, isSource } from "#analysis/reachability/ends/networks";
 import type { PathPrediction } from "#analysis/reachability/index";
 import { analyzeReachability, evaluateAssertions, predictReachability } from "#analysis/reachability/index";
-import { selectChangedLocalPairs } from "#analysis/reachability/local-pairs";
-import {
-  analyzeLocalPaths,
-  buildLocalGroups,
-  hasLocalPaths,
-  selectLocalPairs,
-} from "#analysis/reachability/local-paths";
-import type { PairFilter } from "#analysis/reachability/probed-paths";
-import { findPathEnds, listPathTransits, probePair } from "#analysis/reachability/probed-paths";
+import { hasPaths, listPathTransits, probePair } from "#analysis/reachability/probed-paths";
 import type { ProbedPair } from "#analysis/reachability/probes/pair-results";
 import { TrafficClassifier } from "#analysis/reachability/probes/traffic-classes";
 import { buildPrediction, buildReachability } from "#analysis/reachability/reachability";
@@ -24,19 +16,12 @@ import type { Assertion } from "#core/model/transit/assertions";
 import { DeploymentState, withMemoization } from "#deployment/state/deployment-state";
 
 /** Traces each pair with a classifier of its own. */
-export function traceEveryPair(
-  deployments: readonly DeploymentState[],
-  isLocalPairSelected: PairFilter = () => false,
-): ProbedPair[] {
+export function traceEveryPair(deployments: readonly DeploymentState[]): ProbedPair[] {
   const states = [...deployments.entries()];
   const splitGroup = ({ ends }: EndGroup) => ends.map((end) => new EndGroup(end, [end]));
   const tracePair = (from: EndGroup, to: EndGroup) =>
     probePair(new TrafficClassifier(from.family), { transits: listPathTransits(from, to), from, to }, states);
-  const hasPath = (from: EndGroup, to: EndGroup) =>
-    to.family === from.family &&
-    areTenantsLinked(from, to) &&
-    (to.zone !== from.zone || isLocalPairSelected(from, to)) &&
-    states.some(([i]) => findPathEnds(from.states[i], to.states[i]));
+  const hasPath = (from: EndGroup, to: EndGroup) => to.family === from.family && hasPaths(from, to, states);
   const traceGroups = (from: EndGroup, to: EndGroup) =>
     splitGroup(from).flatMap((source) => splitGroup(to).map((destination) => tracePair(source, destination)));
   const traceAll = () =>
@@ -72,20 +57,6 @@ export function expectPathsOfEveryPair(deployment: DeploymentState): void {
   );
 }
 
-/** Like `expectPathsOfEveryPair`, for the paths within one zone. Also checks that they are found without a trace. */
-export function expectLocalPathsOfEveryPair(deployment: DeploymentState): void {
-  const state = copyState(deployment).withOptionalIc();
-  const pairs = traceEveryPair(
-    [state],
-    selectLocalPairs(state, () => true),
-  );
-  const expected = describeGroups(
-    pairs.filter(({ from, to }) => from.zone === to.zone).flatMap(buildLocalGroups),
-  );
-  expect(describeGroups(analyzeLocalPaths(copyState(deployment), () => true))).toEqual(expected);
-  expect(hasLocalPaths(copyState(deployment), () => true)).toBe(expected.length > 0);
-}
-
 /**
  * Checks that an assertion is violated if a request of the reference refutes it. Only the assertions without a prefix or
  * a protocol are compared, because they cover all requests between the offered networks of their routers.
@@ -118,7 +89,7 @@ export function expectPredictionOfEveryPair(
   const [old, now] = [copyState(before), copyState(after)];
   const actual = describePrediction(predictReachability(old, now, undefined, onlyMovesPorts));
   const states = [before, after].map((deployment) => copyState(deployment).withOptionalIc());
-  const pairs = traceEveryPair(states, selectChangedLocalPairs(before));
+  const pairs = traceEveryPair(states);
   expect(actual).toEqual(describePrediction(buildPrediction([before, after], pairs)));
   expect([old, now].map((deployment) => describeGroups(analyzeReachability(deployment).groups))).toEqual(
     states.map((state, i) => describeGroups(buildReachability(state, pairs, i).groups)),

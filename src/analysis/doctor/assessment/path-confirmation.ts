@@ -1,7 +1,7 @@
 /** Decides whether any path needs the route, address family or gateway that a finding reports as missing. */
 
 import type { PathGroup, PathNetwork } from "#analysis/paths/paths";
-import { isBroken, listEnds, splitByRouter } from "#analysis/paths/paths";
+import { isBroken, isLocalPath, listEnds, splitByRouter } from "#analysis/paths/paths";
 import { getDirectionKey, lacksRoute, mayWork } from "#analysis/paths/total-loss";
 import { analyzeReachability } from "#analysis/reachability/index";
 import { joinKey, memoizeByIdentity } from "#core/model/index";
@@ -70,9 +70,16 @@ function selectFamily(groups: readonly PathGroup[], family: 4 | 6): PathGroup[] 
   });
 }
 
-/** Groups the paths by the zones at their ends, and by those zones with their routers. */
+/**
+ * Groups the paths by the zones at their ends, and by those zones with their routers. A local path counts only if a
+ * fault withholds its route, because two routers of one zone need not be connected.
+ */
 const groupPathsByEnd = memoizeByIdentity((deployment: DeploymentState) =>
-  groupByKeys(analyzeReachability(deployment).groups.flatMap(splitByRouter), (group) =>
+  groupByKeys(analyzeReachability(deployment).groups.filter(isEvidence).flatMap(splitByRouter), (group) =>
     listEnds(group).flatMap(({ zone, router }) => [joinKey(zone), joinKey(zone, router ?? "")]),
   ),
 );
+
+function isEvidence(group: PathGroup): boolean {
+  return !isLocalPath(group) || lacksRoute(group, "broken");
+}

@@ -1,6 +1,7 @@
 /** Decides the severity and the state of a finding. No other code changes the severity that a check has declared. */
 
 import type { BrokenPaths } from "#analysis/fixes/finding";
+import { isLocalPath } from "#analysis/paths/paths";
 import type { CronJob } from "#core/model/liveness/cron-job";
 import type { Severity } from "#core/util/severity";
 import type { DeploymentState } from "#deployment/state/deployment-state";
@@ -66,18 +67,21 @@ export function findAwaitedCronJob(
  * - A tenant's intent is not known, so an error needs a violated assertion or a total loss.
  */
 function decideSeverity(
-  { zones }: DeploymentState,
+  deployment: DeploymentState,
   check: DoctorCheck,
   { finding, pending }: Detection,
   isOverdue: boolean,
 ): Severity {
   const { subject, severity, paths } = finding;
   const belowError = severity === "error" ? "warning" : severity;
-  if (pending.length > 0 && paths === undefined && isReadFromFiles(zones.get(finding.zone)))
+  if (pending.length > 0 && paths === undefined && isReadFromFiles(deployment.zones.get(finding.zone)))
     return belowError;
   if (pending.length > 0) return isOverdue && check.awaits !== "gateways" ? "error" : severity;
   if (subject === "interconnection" || getAssertionKind(check) !== undefined)
     return paths === undefined ? severity : "error";
-  if (paths !== undefined) return paths.isTotalLoss ? "error" : "warning";
-  return belowError;
+  if (paths === undefined) return belowError;
+  const isNeeded = listSummarizedPaths(paths).some(
+    (set) => !isLocalPath(set) || (check.needsLocalPath?.(deployment, set) ?? true),
+  );
+  return paths.isTotalLoss && isNeeded ? "error" : "warning";
 }

@@ -40,6 +40,7 @@ export { failoverNeedsThirdChassis } from "./ports/failover-needs-third-chassis.
 export { gatewayBypassed } from "./ports/gateway-bypassed.ts";
 export { gatewayChassisUnusable } from "./ports/gateway-chassis-unusable.ts";
 export { gatewayDrainIncomplete } from "./ports/gateway-drain-incomplete.ts";
+export { gatewaysDiffer } from "./ports/gateways-differ.ts";
 export { portAddressMismatch } from "./ports/port-address-mismatch.ts";
 export { portAddressUnusable } from "./ports/port-address-unusable.ts";
 export { portBindingMissing } from "./ports/port-binding-missing.ts";

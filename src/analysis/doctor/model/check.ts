@@ -5,11 +5,14 @@ import type {
   ExcusableFinding,
   SimulatedChange,
 } from "#analysis/fixes/simulated-change";
+import type { PathGroup } from "#analysis/paths/paths";
 import type { Assertion } from "#core/model/transit/assertions";
 import type { Severity } from "#core/util/severity";
 import type { DeploymentState, LoadedZone, ZoneState } from "#deployment/state/deployment-state";
 import type { BaselineComparison } from "../baseline/comparison.ts";
 import type { ZoneDryRun } from "../dry-run/zone-dry-run.ts";
+
+type TransitPaths = Pick<PathGroup, "sources" | "destinations" | "transits">;
 
 /**
  * The groups of checks, in the order of their codes: `IC01xx` is `gateways`, `IC02xx` is `zones`, and so on.
@@ -83,6 +86,11 @@ export interface CheckMetadata {
   readonly title: string;
   /** The stage under which `status` shows the findings. By default, it follows from the group. */
   readonly stage?: StatusStage;
+  /**
+   * Selects the local paths whose total loss makes a tenant's fault an error. By default, all of them do, like the
+   * paths between zones.
+   */
+  readonly needsLocalPath?: (deployment: DeploymentState, paths: TransitPaths) => boolean;
   /** How write commands use the check. By default, they refuse a change that adds an error. */
   readonly inChange?: ChangeRules;
   /**
@@ -120,7 +128,7 @@ interface ChangeRules {
    *   daemon's progress, which is not simulated.
    * - `invalid-input`: a new warning is refused too. An invalid value that is already in the database may be
    *   harmless, but a command must not write a new one.
-   * - `local-harm`: a new warning is refused too, because it affects traffic that no path between zones includes.
+   * - `local-harm`: a new warning is refused too, because it affects traffic that no path includes.
    * - `address-conflict`: a new note is refused too. An existing conflict may be intended, and its note is harmless.
    * - `lost-paths`: a new warning is refused if a working path is lost or becomes unknown. Such a loss can end at a
    *   filter or a discard route, and would otherwise count as intended.
@@ -143,6 +151,8 @@ interface ChangeRules {
     finding: ExcusableFinding,
     change: SimulatedChange,
   ) => Exclude<ChangeVerdict, "refuse"> | null;
+  /** Whether the drain or undrain of a gateway only warns about a finding, even if it breaks a working path. */
+  readonly isToleratedInDrain?: true;
   /** Whether the check evaluates paths itself. The verification of a change omits it, because it runs repeatedly. */
   readonly needsPaths?: true;
 }

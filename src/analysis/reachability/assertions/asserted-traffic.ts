@@ -26,7 +26,7 @@ import { resolveNeighbor } from "#deployment/ports/neighbors";
 import { EndGroup } from "../ends/end-groups.ts";
 import type { LocatedNetwork, PathEnd } from "../ends/networks.ts";
 import { describeAttachment, isConnected } from "../ends/networks.ts";
-import { decodeService, divideServices, encodeAddress, encodePrefix } from "../packets/encoding.ts";
+import { encodeAddress, encodePrefix, selectServices } from "../packets/encoding.ts";
 import type { PacketSet, PacketSpace } from "../packets/packet-space.ts";
 import { NO_PACKETS } from "../packets/packet-space.ts";
 import { Partition } from "../packets/partition.ts";
@@ -328,20 +328,6 @@ function classifyRequests(
         .flatMap((to) => classifier.classify(from, to, trace, selected).map(({ result }) => result)),
     );
   });
-}
-
-function selectServices(
-  space: PacketSpace,
-  { protocol, port }: Pick<Assertion, "protocol" | "port">,
-): PacketSet {
-  const services = divideServices(port === undefined ? [] : [port]).filter(({ first }) => {
-    const service = decodeService(first);
-    return (
-      protocol === undefined ||
-      (protocol === (service?.protocol ?? "icmp") && (port === undefined || port === service?.port))
-    );
-  });
-  return space.fromIntervals("service", services);
 }
 
 function selectTranslatedRequests(space: PacketSpace, family: 4 | 6, translations: readonly Translation[]) {

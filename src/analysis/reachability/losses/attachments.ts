@@ -1,4 +1,4 @@
-/** Finds the ports through which a path crossed between zones, and checks whether they still exist. */
+/** Finds the ports through which a path crossed a transit, and checks whether they still exist. */
 
 import type { PathCrossing } from "#analysis/paths/paths";
 import type { RowRef, ZoneView } from "#core/model/index";

@@ -28,7 +28,7 @@ export function findPartialLoss(
   space: PacketSpace,
   classes: readonly TrafficClass<StateResults>[],
 ): PartialLoss | undefined {
-  const arrived = classes.filter(({ result: [before] }) => before?.works);
+  const arrived = classes.filter(({ result: [before] }) => before?.works && !before.isForbidden);
   const remaining = arrived.filter(({ result }) => mayRemain(result));
   if (remaining.length === 0 || remaining.length === arrived.length) return undefined;
   const unite = (selected: typeof classes) =>

@@ -7,8 +7,8 @@ import type {
   PathVerdict,
   ReachabilityChange,
 } from "#analysis/paths/paths";
-import { getCauseKey, listEndZones } from "#analysis/paths/paths";
-import { memoizeByIdentity } from "#core/model/index";
+import { getCauseKey, isLocalPath, listEndZones } from "#analysis/paths/paths";
+import { joinKey, memoizeByIdentity } from "#core/model/index";
 import { REQUESTED_CHASSIS_OPTION } from "#core/schema/keys/index";
 import { groupByKeys } from "#core/util/group-by";
 import { getOrCreate } from "#core/util/maps";
@@ -20,6 +20,7 @@ import type { ProbedPair, ProbedPaths } from "../probes/pair-results.ts";
 import { isUnknown } from "../probes/probes.ts";
 import type { UsedAttachment } from "./attachments.ts";
 import { listMissingPorts, listUsedAttachments } from "./attachments.ts";
+import { workedByChance } from "./chance-colocation.ts";
 import type { ComparedStates } from "./compared-states.ts";
 import type { EndState, Removal } from "./ends.ts";
 import { assessEnd } from "./ends.ts";
@@ -27,7 +28,7 @@ import { divideByExtent, mayRemain } from "./extent.ts";
 
 /** The facts about some lost paths that decide their grade. */
 interface LossFacts {
-  /** The source or the destination is out of service. */
+  /** The source or the destination is out of service, or the paths worked only during a drain or a failover. */
   readonly isEndRetired: boolean;
   /** Both ends still exist, but a connection between them was deleted. */
   readonly isConnectionRemoved: boolean;
@@ -74,10 +75,11 @@ export class LossGrader {
     const { removal, isDamaged } = this.#assessAttachments(change, isTotal);
     const closingCauses = selectClosingCauses(pair, paths, change);
     const lacksRunningVm = endsAtStoppedVms(this.#states, closingCauses);
+    const wasChance = workedByChance(this.#states[0], change.removedCrossings, change.causes);
     const gradeEnds = (sources: PathEnd[], destinations: PathEnd[], states: readonly EndState[]) => {
       const removed = removal ?? states.find((state) => typeof state === "object");
       const facts = {
-        isEndRetired: states.includes("retired"),
+        isEndRetired: states.includes("retired") || wasChance,
         isConnectionRemoved: removed !== undefined,
         // If a needed attachment has lost a port, the loss is certain even if an end in a peer is unknown.
         isUnknown: change.effect === "unknown" || (states.includes("unknown") && !isDamaged),
@@ -123,10 +125,12 @@ export class LossGrader {
   #assessAttachments(change: ReachabilityChange, isTotal: boolean) {
     const [before, after] = this.#states;
     const used = isTotal ? listUsedAttachments(before, change.removedCrossings) : [];
+    const getEndKey = ({ zone, router = "" }: UsedAttachment) =>
+      isLocalPath(change) ? joinKey(zone, router) : zone;
     // The zone of the source or destination needs only one of its attachments, because they back each other
     // up. A zone that forwards the traffic between them needs every attachment that was used.
     const alternatives = groupByKeys<UsedAttachment, string | UsedAttachment>(used, (attachment) => [
-      listEndZones(change).includes(attachment.zone) ? attachment.zone : attachment,
+      listEndZones(change).includes(attachment.zone) ? getEndKey(attachment) : attachment,
     ]);
     const findLost = (isLost: (attachment: UsedAttachment) => boolean) =>
       [...alternatives.values()].find((attachments) => attachments.every(isLost))?.[0];

@@ -1,8 +1,9 @@
 /** Converts between packets and the values of a `PacketSpace`. */
 
 import type { TracePacket, TraceService } from "#analysis/routing/packet";
+import type { Assertion } from "#core/model/transit/assertions";
 import type { Address, Prefix } from "#core/net/prefix";
-import type { Interval, PacketValues } from "./packet-space.ts";
+import type { Interval, PacketSet, PacketSpace, PacketValues } from "./packet-space.ts";
 
 export function encodeAddress({ words }: Address): bigint {
   return words.reduce((value, word) => (value << 32n) | BigInt(word), 0n);
@@ -46,6 +47,21 @@ export function divideServices(ports: readonly number[] = []): Interval[] {
     })),
   );
   return [{ first: 0n, last: 0n }, ...ranges];
+}
+
+/** Returns the requests that have the protocol and the port of an assertion. */
+export function selectServices(
+  space: PacketSpace,
+  { protocol, port }: Pick<Assertion, "protocol" | "port">,
+): PacketSet {
+  const services = divideServices(port === undefined ? [] : [port]).filter(({ first }) => {
+    const service = decodeService(first);
+    return (
+      protocol === undefined ||
+      (protocol === (service?.protocol ?? "icmp") && (port === undefined || port === service?.port))
+    );
+  });
+  return space.fromIntervals("service", services);
 }
 
 /** Returns the addresses of a request or a reply by their role in the connection. */

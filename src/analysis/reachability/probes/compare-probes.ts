@@ -13,7 +13,7 @@ export function compareProbe(old: ProbeResult, now: ProbeResult): ReachabilityEf
   const removed = subtractCrossings(old.crossings, now.crossings).length > 0;
   const added = subtractCrossings(now.crossings, old.crossings).length > 0;
   const failsMore = () => !hasCertainFailure(old) || losesBranch(old, now) || cutsOffMoreHosts(old, now);
-  if (old.works && hasCertainFailure(now) && failsMore()) return "lost";
+  if (old.works && hasCertainFailure(now) && failsMore()) return old.isForbidden ? "isolated" : "lost";
   if (isUnknown(old) || isUnknown(now)) return "unknown";
   if (
     now.works &&

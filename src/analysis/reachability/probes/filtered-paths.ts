@@ -24,16 +24,12 @@ import { describeRouteRejection, findRouteFilter } from "./causes.ts";
  *
  * Returns null if the branch still leads toward the network, as with a static route or an aggregate. The
  * faults on that branch then decide the verdict.
- *
- * @param isLocal whether the branch belongs to a local path. A trace reports the missing route behind an uplink only
- * for a destination in another zone.
  */
 export function findBlockingFilter(
   path: PacketPath,
   target: LocatedNetwork,
-  isLocal = false,
 ): Omit<PathCause, "trace"> | null {
-  if (mayReachNetwork(path, target) && !(isLocal && leavesOvnElsewhere(path, target))) return null;
+  if (mayReachNetwork(path, target)) return null;
   const step = findStrayStep(path, target);
   if (step?.route == null) return null;
   // A translated packet does not need a route to the network.
@@ -105,15 +101,6 @@ export function mayReachNetwork(path: PacketPath, target: LocatedNetwork): boole
   const endsAtOtherHost = target.kind === "connected" && lastRoute?.kind === "connected";
   if (verdict === "unknown" && !endsAtOtherHost) return true;
   return listPassedRouters(path, target.owner).some((router) => servesNetwork(router, target));
-}
-
-/** Checks whether a branch leaves OVN without passing a router of a network that is not on a physical network. */
-function leavesOvnElsewhere(path: PacketPath, target: LocatedNetwork): boolean {
-  const { kind, owner } = target;
-  const causes = path.obstacles.map(({ cause }) => cause);
-  if (kind === "external" || owner === null) return false;
-  if (!causes.includes("leaves-ovn") || causes.includes("unsupported")) return false;
-  return !listPassedRouters(path, owner).some((router) => servesNetwork(router, target));
 }
 
 function mayReachUnreadZone({ verdict, steps }: PacketPath, { peer }: LocatedNetwork): boolean {

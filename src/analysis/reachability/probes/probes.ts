@@ -24,7 +24,7 @@ import { findStoppedVip } from "../ends/stopped-vips.ts";
 import { decodeAddress, encodeAddress } from "../packets/encoding.ts";
 import { assessObstacle, assessReplyObstacle } from "./causes.ts";
 import { mayRouteTo } from "./configured-routes.ts";
-import { listCrossings } from "./crossings.ts";
+import { listCrossings, listLocalCrossings } from "./crossings.ts";
 import type { Delivery } from "./deliveries.ts";
 import { DELIVERIES, findDelivery } from "./deliveries.ts";
 import { findBlockingFilter, isDestinationTranslation, mayReachNetwork } from "./filtered-paths.ts";
@@ -54,6 +54,8 @@ export interface ProbeResult {
   readonly possibleDrops?: number;
   /** If only the comparison with an earlier state shows the failure, the result of the trace. */
   readonly traced?: ProbeResult;
+  /** Set in the earlier of two states if the traffic is lost in the later one, where an assertion forbids it. */
+  readonly isForbidden?: boolean;
 }
 
 function getServiceKey(service: TraceService | null): string {
@@ -128,10 +130,7 @@ function hasNatRules({ routers, lostAttachments }: DomainState): boolean {
  */
 type EndCheck = (path: PacketPath, direction: "request" | "reply") => Omit<PathCause, "trace"> | null;
 
-/**
- * @param lookups receives the lookups on which the result depends
- * @param isLocal see `findBlockingFilter`
- */
+/** @param lookups receives the lookups on which the result depends */
 export function runProbe(
   deployment: DeploymentState,
   source: LocatedNetwork,
@@ -139,7 +138,6 @@ export function runProbe(
   probe: Probe,
   lookups: Lookup[] = [],
   checkEnd?: EndCheck,
-  isLocal = false,
 ): ProbeResult {
   reportProgress();
   const skipped = findSharedNetwork(source, destination) ?? findClosedPort(destination, probe);
@@ -157,7 +155,7 @@ export function runProbe(
   const assessRequest = memoizeByIdentity((path: PacketPath) => {
     const isTranslated = path.steps.some(isDestinationTranslation);
     const assessed = path.obstacles.map((obstacle) => assessObstacle(obstacle, destination, isTranslated));
-    const filters = listBlockingFilters(path, destination, lookups, "request", isLocal);
+    const filters = listBlockingFilters(path, destination, lookups, "request");
     const stray = checkEnd?.(path, "request");
     const diverted = findDiversion(path, listHostsAt(probe.to, probe.destination));
     const found = findCauses([...diverted, ...filters, ...assessed, ...(stray ? [stray] : [])], getArguments);
@@ -191,7 +189,7 @@ export function runProbe(
   const replyBranches = traced.return.paths
     .map((path) => [
       ...findDiversion(path, listHostsAt(probe.from, probe.source)),
-      ...(repliesToClient ? listBlockingFilters(path, source, lookups, "reply", isLocal) : []),
+      ...(repliesToClient ? listBlockingFilters(path, source, lookups, "reply") : []),
       ...path.obstacles.map((obstacle) => assessReplyObstacle(obstacle, source, traced)),
       ...[checkEnd?.(path, "reply") ?? []].flat(),
     ])
@@ -221,7 +219,12 @@ export function runProbe(
     isStoppedAtSource,
     usesPeer: working.some(({ verdict }) => verdict === "peer"),
     causes,
-    crossings: new Map(working.flatMap(({ steps }) => listCrossings(steps))),
+    crossings: new Map(
+      working.flatMap(({ steps }) => [
+        ...listCrossings(steps),
+        ...(source.zone === destination.zone ? listLocalCrossings(deployment, steps) : []),
+      ]),
+    ),
     ...(works &&
       causes.length > 0 && {
         routes: paths.map(getRoutesKey).sort().join(),
@@ -270,9 +273,8 @@ export function runPathProbe(
   destination: LocatedNetwork,
   probe: Probe,
   lookups: Lookup[],
-  isLocal = false,
 ): ProbeResult {
-  const result = runProbe(deployment, source, destination, probe, lookups, undefined, isLocal);
+  const result = runProbe(deployment, source, destination, probe, lookups);
   const stopped = findStoppedVip(destination, probe.service);
   if (stopped !== null) return { ...createFailure(stopped), traced: result };
   const hosts = [
@@ -285,7 +287,7 @@ export function runPathProbe(
     source: avoidShadowedHost(probe.from, probe.source),
     destination: avoidShadowedHost(probe.to, probe.destination),
   };
-  const other = runProbe(deployment, source, destination, ordinary, lookups, undefined, isLocal);
+  const other = runProbe(deployment, source, destination, ordinary, lookups);
   if (!other.works && other.causes.every(isIntended)) return { ...other, isStoppedAtSource: false };
   return { ...result, causes: result.causes.map((cause) => explainShadowedHost(cause, hosts)) };
 }
@@ -315,9 +317,8 @@ function listBlockingFilters(
   target: LocatedNetwork,
   lookups: Lookup[],
   direction: "request" | "reply",
-  isLocal: boolean,
 ): Omit<PathCause, "trace">[] {
-  const cause = findBlockingFilter(path, target, isLocal);
+  const cause = findBlockingFilter(path, target);
   if (cause === null) return [];
   // The result now depends on the route filters, which can differ for other addresses. A trace that found a
   // route has not recorded that lookup, so add it here.
@@ -475,7 +476,10 @@ function findCauses(
   all: readonly Omit<PathCause, "trace">[],
   getArguments: () => string[],
 ): (PathCause | null)[] {
-  const found = all.find(isIntended) ?? all.find(({ verdict }) => verdict === "broken") ?? all[0];
+  const faults = all.filter(({ verdict }) => verdict === "broken");
+  // Differing gateways can be only a warning, so they must not hide another fault.
+  const found =
+    all.find(isIntended) ?? faults.find(({ cause }) => cause !== "gateways-differ") ?? faults[0] ?? all[0];
   if (found === undefined) return [null];
   // Most later obstacles can be effects of the first one, and are omitted. A faulty static route is a
   // separate fault, unless a missing route or a policy has diverted the packet to it.

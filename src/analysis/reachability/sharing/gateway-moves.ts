@@ -78,6 +78,7 @@ export class GatewayMove {
   /** Returns null if the packets that share the crossing's tunnel use several tunnels afterwards. */
   #relocateCrossing(crossing: PathCrossing, dependencies: readonly ChassisDependency[]): PathCrossing | null {
     const { from, to } = crossing;
+    if (from.zone === to.zone) return crossing;
     const tunnels = dependencies.filter(
       (dependency): dependency is TunnelDependency =>
         dependency.on === "tunnel" &&

@@ -70,8 +70,6 @@ export class StoppedPairs {
     const { from, to, paths, classes } = pair;
     const isShareable =
       from.router !== null &&
-      // A comparison of two states does not share its results within a zone.
-      (from.zone !== to.zone || classes.every(({ result }) => result.length === 1)) &&
       classes.every(({ result }) => isStopped(result)) &&
       paths.every(({ destinations }) => destinations.length === to.networks.length);
     const destination = isShareable ? classifyDestination(to) : null;

@@ -1,5 +1,5 @@
 /**
- * Explains why a packet for another zone is not sent to a transit switch. A router with a default route never
+ * Explains why a packet for another zone, or for another router on a transit, is not sent to a transit switch. A router with a default route never
  * reports a missing route. It sends the packet to its uplink instead.
  */
 
@@ -26,7 +26,11 @@ import { ROUTE_TABLE_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter } from "#core/schema/nb";
 import { getOrCreate } from "#core/util/maps";
 import { compareNatural } from "#core/util/natural-order";
+import { meetOnTransit } from "#deployment/domains/local-parts";
 import { findDivertingOverlap } from "#deployment/domains/network-overlaps";
+import type { RoutingDomainMember } from "#deployment/domains/routing-domains";
+import { findRoutingDomain } from "#deployment/domains/routing-domains";
+import { listRowMembers } from "#deployment/domains/row-domains";
 import { listRowTenantPorts } from "#deployment/domains/tenant-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { TraceEndpoint } from "../endpoints/endpoints.ts";
@@ -95,6 +99,26 @@ function findSharingRow(deployment: DeploymentState, { at }: TraceEndpoint): Row
 /** The results by row UUID. All tenants trace to a provider switch, and each lookup visits all of its routers. */
 const getSharingRowCache = memoizeByIdentity((_: DeploymentState) => new Map<string, boolean>());
 
+/** Checks whether a packet that has started in a router's zone needs a transit to reach a row of that zone. */
+function isLocalPath(
+  deployment: DeploymentState,
+  { steps, zone: { name: zone, view } }: TraceState,
+  router: LogicalRouter,
+  row: RowRef,
+): boolean {
+  if (steps[0]?.zone !== zone) return false;
+  const domain = findRoutingDomain(deployment, { kind: "router", zone, uuid: router._uuid });
+  const members = getOrCreate(getMemberCache(deployment), row.uuid, () => listRowMembers(deployment, row));
+  const meets = (member: RoutingDomainMember) => {
+    const other = member.kind === "router" ? view.nb.Logical_Router.get(member.uuid) : undefined;
+    if (other === undefined || findRoutingDomain(deployment, member) !== domain) return false;
+    return meetOnTransit(deployment, { zone, view, router }, { zone, view, router: other });
+  };
+  return members.length > 0 && members.every(meets);
+}
+
+const getMemberCache = memoizeByIdentity((_: DeploymentState) => new Map<string, RoutingDomainMember[]>());
+
 function findMissedRoute(
   deployment: DeploymentState,
   trace: TraceState,
@@ -108,7 +132,7 @@ function findMissedRoute(
   const packet = getPacketAtStep(trace, step);
   const isAddressed = to.addresses.some((address) => isSameAddress(address, packet.destination));
   const target = isAddressed ? to.at : null;
-  if (target?.zone === zone) return null;
+  if (target?.zone === zone && !isLocalPath(deployment, trace, router, target.row)) return null;
   const destination = formatAddress(packet.destination);
   const addressee = trace.addressee ?? (isAddressed ? findSharingRow(deployment, to) : null);
   const explanation = explainMissingRoute(deployment, zone, router.name, destination, addressee);

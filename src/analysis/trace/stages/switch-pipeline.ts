@@ -53,6 +53,7 @@ import {
 import type { AclStage } from "./acls.ts";
 import { evaluateAcls, isStateless, tracksConnections } from "./acls.ts";
 import { applyConnection, commitConnection, getConnectionTable, isTrackedReply } from "./connections.ts";
+import { findDifferingGateways } from "./differing-gateways.ts";
 import { selectHostPorts } from "./host-ports.ts";
 import type { VipMatch } from "./load-balancers.ts";
 import {
@@ -300,7 +301,7 @@ export function leaveSwitchPort(
     const found =
       from === undefined || from.type === "remote" ? left : checkRouterMac(left, port, routerPort);
     const isFromOverlay = from !== undefined && ["", "switch", "router"].includes(from.type);
-    const checked = isFromOverlay ? checkGatewayAccess(found, ls, port, routerPort) : found;
+    const checked = isFromOverlay ? checkGatewayAccess(found, ls, from, port, routerPort) : found;
     return [{ to: "router", trace: checked, port: routerPort }];
   }
   const row = switchPortRef(port);
@@ -357,6 +358,7 @@ export function leaveSwitchPort(
 function checkGatewayAccess(
   trace: TraceState,
   ls: LogicalSwitch,
+  from: LogicalSwitchPort,
   port: LogicalSwitchPort,
   routerPort: LogicalRouterPort,
 ): TraceState {
@@ -371,11 +373,14 @@ function checkGatewayAccess(
     `router port ${routerPort.name} accepts packets only on chassis ${gateway.name}, ` +
     `and switch ${ls.name} has no localnet port to reach that chassis from ${chassis.name}`;
   // ovn-trace(8) does not take the packet's chassis into account, so it would report the packet as delivered.
-  return addObstacle(updateTrace(trace, { openSegment: null }), {
-    cause: "no-localnet-port",
-    text,
-    row: switchRef(ls),
-  });
+  return addObstacle(
+    updateTrace(trace, { openSegment: null }),
+    findDifferingGateways(zone.view, ls, [from, port]) ?? {
+      cause: "no-localnet-port",
+      text,
+      row: switchRef(ls),
+    },
+  );
 }
 
 /**

@@ -46,6 +46,7 @@ export const FAULT_KINDS = {
   "wrong-mac-binding": { category: "misdirection", isolates: false, affectsSegment: true },
   "no-switch-port": { category: "dead-end", isolates: true, affectsSegment: true },
   "no-localnet-port": { category: null, isolates: false, affectsSegment: true },
+  "gateways-differ": { category: null, isolates: false, affectsSegment: true },
   "no-bridge-mapping": { category: null, isolates: false, affectsSegment: true },
   "no-service": { category: "router-address", isolates: true, affectsSegment: true },
   "no-backend": { category: null, isolates: true, affectsSegment: true },

@@ -162,6 +162,7 @@ export async function planChange(
     diff,
     paths,
     recovering,
+    isGatewayDrain: request.gatewayDrain !== undefined,
     isIcOnly,
     listWrites: ({ name }, database) =>
       work.writes.flatMap(({ zone, row }) =>

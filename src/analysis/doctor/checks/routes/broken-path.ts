@@ -8,7 +8,7 @@ export const brokenPath = defineCheck({
   // Each finding takes the subject of its fault.
   subject: "interconnection",
   severity: "error",
-  title: "a fault stops traffic between the networks of two zones",
+  title: "a fault stops traffic between the networks of two routers",
   requires: [],
   findIn: reportPortFaults(),
 });

@@ -11,8 +11,8 @@ import type { Finding, ReportedGrade } from "#analysis/fixes/finding";
 import { showRowFix, traceFix } from "#analysis/fixes/fixes";
 import { undoFix } from "#analysis/fixes/undo";
 import { describeCause, describeLoss } from "#analysis/paths/descriptions";
-import type { PathGroup } from "#analysis/paths/paths";
-import { isFaultCause, listEndZones } from "#analysis/paths/paths";
+import type { PathGroup, PathSet } from "#analysis/paths/paths";
+import { isFaultCause, isLocalPath, listEndZones } from "#analysis/paths/paths";
 import { mayWork } from "#analysis/paths/total-loss";
 import { analyzeReachability } from "#analysis/reachability/index";
 import { omitObservedFaults } from "#analysis/trace/index";
@@ -50,7 +50,7 @@ export const pathLost = defineCheck({
 
 /**
  * Finds the zones that have lost a path with the grade `removed` or `closed`, and have no path left that may
- * work.
+ * work. Only the paths between zones count.
  *
  * The result is empty if only some routing domains were read, because the others may still work. It never
  * includes a peer, because the paths between peers are not known.
@@ -60,14 +60,18 @@ export function findCutOffZones(
   losses: readonly Pick<PathLoss, "sources" | "destinations" | "grade">[],
   groups: readonly PathGroup[],
 ): string[] {
-  const stopped = new Set(losses.filter(isStopped).flatMap(listEndZones));
+  const stopped = new Set(losses.filter(isStopped).flatMap(listLinkedZones));
   if (scope !== null || stopped.size === 0) return [];
   const open = [
     ...groups.filter((group) => group.verdict === "unknown" || mayWork(group)),
     ...losses.filter(({ grade }) => grade === "unknown"),
   ];
-  for (const zone of open.flatMap(listEndZones)) stopped.delete(zone);
+  for (const zone of open.flatMap(listLinkedZones)) stopped.delete(zone);
   return [...stopped].filter((zone) => loadedZones.has(zone)).sort();
+}
+
+function listLinkedZones(paths: PathSet): string[] {
+  return isLocalPath(paths) ? [] : listEndZones(paths);
 }
 
 /** Checks whether a loss has one of the grades that call for action. */
@@ -148,7 +152,7 @@ function toFinding(
   const zone = changed
     ? changed.zone
     : (cause.zone ?? paths.zones.find((name) => deployment.loadedZones.has(name)) ?? null);
-  const isolated = cutOffZones.filter((name) => paths.zones.includes(name));
+  const isolated = cutOffZones.filter((name) => sets.some((set) => listLinkedZones(set).includes(name)));
   // With two zones, both lose all paths. Only the zone with the changed row is named.
   const cutOff = zone !== null && isolated.includes(zone) ? [zone] : isolated;
   const location = zone === null || zone === (cause.zone ?? zone) ? "" : ` in ${zone}`;

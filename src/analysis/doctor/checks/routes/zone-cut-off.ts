@@ -2,7 +2,7 @@ import { summarizeBrokenPaths } from "#analysis/doctor/assessment/broken-paths";
 import { defineCheck } from "#analysis/doctor/model/check";
 import { explainRouteFix, setOptionFix, ZONE_OPTION_CONDITION } from "#analysis/fixes/fixes";
 import type { PathGroup } from "#analysis/paths/paths";
-import { listEndZones } from "#analysis/paths/paths";
+import { isLocalPath, listEndZones } from "#analysis/paths/paths";
 import { sortPathSets } from "#analysis/paths/summary";
 import { lacksRoute, mayWork } from "#analysis/paths/total-loss";
 import { analyzeReachability } from "#analysis/reachability/index";
@@ -56,8 +56,8 @@ export const zoneCutOff = defineCheck({
         ({ zone: owner, routerPort }) => isLoaded(owner) && routerPort && hasNatOrVip(owner.view, routerPort),
       );
     if (isTranslated) return;
-    const paths = analyzeReachability(deployment).groups.filter((group) =>
-      listEndZones(group).includes(name),
+    const paths = analyzeReachability(deployment).groups.filter(
+      (group) => !isLocalPath(group) && listEndZones(group).includes(name),
     );
     // A broken path has a finding of its own.
     const unrouted = sortPathSets(

@@ -45,7 +45,7 @@ export const MONITOR_METRICS = {
     "Number of further members that a working cluster can lose, by az and database.",
   ovn_ic_certificate_expiry_timestamp_seconds:
     "Expiry time of each certificate (az, role, subject), in seconds since the Unix epoch.",
-  ovn_ic_paths: "Number of paths between zones, by verdict.",
+  ovn_ic_paths: "Number of paths through the interconnection, by verdict.",
   ovn_ic_transit_paths:
     "Number of broken, partly-broken and unknown paths, by transit_switch and verdict. Absent while zero.",
   ovn_ic_lost_paths:

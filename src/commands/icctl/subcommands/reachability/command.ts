@@ -1,9 +1,9 @@
 import { Command } from "commander";
 import type { PathGroup } from "#analysis/paths/paths";
-import { listEndZones } from "#analysis/paths/paths";
+import { isLocalPath, listEndZones } from "#analysis/paths/paths";
 import { sortPathSets, summarizeReachability } from "#analysis/paths/summary";
-import type { PathSetFilter } from "#analysis/reachability/index";
-import { analyzeLocalPaths, analyzeReachability, hasLocalPaths } from "#analysis/reachability/index";
+import { deliversAny } from "#analysis/paths/total-loss";
+import { analyzeReachability } from "#analysis/reachability/index";
 import { listObservedTunnels } from "#analysis/trace/index";
 import type { DeploymentOptions } from "#commands/icctl/databases/read-deployment";
 import { addDeploymentOptions, readSelected } from "#commands/icctl/databases/read-deployment";
@@ -30,7 +30,8 @@ interface ReachabilityOptions extends DeploymentOptions {
 export function reachabilityCommand(): Command {
   const command = new Command("reachability")
     .addOption(zoneOption("Only paths that start or end in these zones"))
-    .option("--include-local", "Also check the paths between the routers of one zone")
+    .option("--include-local", "Include the paths between the routers of one zone (default)")
+    .option("--no-include-local", "List only the paths between zones")
     .option("-v, --verbose", "List the reachable paths, and the causes of all others")
     .option("--json", "Print JSON");
   return addDeploymentOptions(addScopeOptions(command)).action((options: ReachabilityOptions) =>
@@ -42,17 +43,13 @@ async function runReachability(options: ReachabilityOptions): Promise<number> {
   const deployment = await readSelected(options);
   if (deployment.isAvailable("icSb")) requireKnownNames("zone", options.zone, deployment.zones.keys());
   const { groups: allGroups, unreadZones } = analyzeReachability(deployment);
-  const isSelected: PathSetFilter = (paths) =>
+  const isSelected = (paths: PathGroup) =>
     (options.zone?.some((zone) => listEndZones(paths).includes(zone)) ?? true) &&
     !getTenantSelection(deployment)?.excludesPaths(paths);
-  const includesLocal = options.includeLocal === true;
-  const groups = allGroups.filter(isSelected);
-  const local = includesLocal ? analyzeLocalPaths(deployment, isSelected) : [];
-  const summary = summarizeReachability({ groups: [...groups, ...local] });
-  const working = [
-    ...groups.filter(({ causes, crossings }) => causes.length === 0 || crossings.length > 0),
-    ...local.filter(({ works }) => works),
-  ];
+  const includesLocal = options.includeLocal !== false;
+  const selected = allGroups.filter(isSelected);
+  const groups = includesLocal ? selected : selected.filter((group) => !isLocalPath(group));
+  const summary = summarizeReachability({ groups });
   // A zone that is registered but attached to nothing has no paths, so its databases are not needed.
   const unavailable = listUnavailableDatabases(deployment).filter(
     ({ zone }) => zone === null || unreadZones.includes(zone) || !isPeer(deployment.zones.get(zone)),
@@ -65,9 +62,9 @@ async function runReachability(options: ReachabilityOptions): Promise<number> {
     ...summary,
     unavailable,
     peers: listPeerZones(deployment),
-    localPaths: includesLocal ? "included" : hasLocalPaths(deployment, isSelected) ? "omitted" : "none",
-    oneWay: listPaths([...groups, ...local].filter(({ isOneWay }) => isOneWay)),
-    ...(options.verbose === true && { working: listPaths(working) }),
+    localPaths: includesLocal ? "included" : groups.length < selected.length ? "omitted" : "none",
+    oneWay: listPaths(groups.filter(({ isOneWay }) => isOneWay)),
+    ...(options.verbose === true && { working: listPaths(groups.filter(deliversAny)) }),
   };
   const areTunnelsTested = areAllTested(listObservedTunnels(deployment));
   const format = { ...options, annotate: createNameAnnotator(deployment), areTunnelsTested };

@@ -27,7 +27,7 @@ export interface ReachabilityReport extends ReachabilitySummary {
   readonly verdict: "healthy" | "broken" | "unknown";
   readonly unavailable: readonly UnavailableDatabase[];
   readonly peers: readonly string[];
-  /** Whether the paths within one zone were evaluated. `none`: they were not requested, and there are none. */
+  /** Whether the paths within one zone are counted. `none`: they were excluded, and there are none. */
   readonly localPaths: "included" | "omitted" | "none";
   /** The paths on which requests arrive, but get no reply. */
   readonly oneWay: readonly ListedPaths[];
@@ -40,7 +40,7 @@ interface FormatOptions extends PathListOptions, SelectionOptions {
   readonly areTunnelsTested?: boolean;
 }
 
-const LOCAL_PATHS_NOTE = "Not checked: the paths between routers of the same zone (use --include-local).";
+const LOCAL_PATHS_NOTE = "Not listed: the paths between routers of the same zone (--no-include-local).";
 
 /** The verdicts in the order of the columns. */
 const COLUMNS: readonly PathVerdict[] = [

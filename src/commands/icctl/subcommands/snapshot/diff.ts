@@ -169,6 +169,7 @@ function formatPathChanges(
     lost: palette.delete,
     unknown: palette.warning,
     "redundancy-lost": palette.warning,
+    isolated: palette.update,
     moved: palette.update,
     gained: palette.insert,
   };
