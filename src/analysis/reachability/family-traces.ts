@@ -124,7 +124,7 @@ function isConnected(
     return find(from, source).some((client) =>
       find(to, destination).some((server) => {
         const probe = { from: client.end, to: server.end, source, destination, service };
-        const { causes } = runProbe(deployment, client, server, probe, [], undefined, from.zone === to.zone);
+        const { causes } = runProbe(deployment, client, server, probe);
         return causes.length === 0 || causes.some(({ verdict }) => verdict !== "not-connected");
       }),
     );

@@ -2,7 +2,7 @@
 
 import { describeCause } from "#analysis/paths/descriptions";
 import type { PathGroup, PathNetwork } from "#analysis/paths/paths";
-import { listEnds, listEndZones, splitByRouter } from "#analysis/paths/paths";
+import { isLocalPath, listEnds, listEndZones, splitByRouter } from "#analysis/paths/paths";
 import type { AssertionResult } from "#analysis/reachability/index";
 import { IC_DATABASES, memoizeByIdentity } from "#core/model/index";
 import { groupByKeys } from "#core/util/group-by";
@@ -121,7 +121,9 @@ export function listUnknownDomains(
       for (const tenant of tenants) owners.set(tenant.tenantName, describeShare(deployment, tenant));
       return tenants.length === 0 ? [transit] : [...names];
     });
-  return [...groupByKeys(readable.flatMap(splitByRouter), listOwners)].flatMap(([name, own]) => {
+  return [...groupByKeys(readable.flatMap(splitByRouter), listOwners)].flatMap(([name, all]) => {
+    // A local path does not show that the paths between zones can be evaluated.
+    const own = all.every(isLocalPath) ? all : all.filter((group) => !isLocalPath(group));
     if (own.some(({ verdict }) => verdict !== "unknown")) return [];
     const cause = own[0]?.causes[0];
     const reason = `no path over ${name} can be evaluated${cause ? `: ${describeCause(cause)}` : ""}`;

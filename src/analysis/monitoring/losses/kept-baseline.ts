@@ -5,7 +5,8 @@ import type { BaselineComparison, LossCause, PathLoss } from "#analysis/doctor/b
 import { compareWithBaseline } from "#analysis/doctor/baseline/comparison";
 import type { ValueChange } from "#analysis/doctor/baseline/value-changes";
 import { omitInconsistentZones } from "#analysis/doctor/run/inconsistent-zones";
-import type { PathGroup } from "#analysis/paths/paths";
+import type { PathGroup, PathSet } from "#analysis/paths/paths";
+import { isLocalPath } from "#analysis/paths/paths";
 import { deliversAny } from "#analysis/paths/total-loss";
 import type { Steps } from "#core/util/steps";
 import { selectAttached } from "#deployment/scope/select-domains";
@@ -45,6 +46,8 @@ export class KeptBaseline extends EvaluationUnit<Losses> {
   #nextPaths = new PathDivider<PathGroup>([]);
   /** If a database was unreadable, the paths that worked without it. The state is no baseline for other paths. */
   #knownPaths: PathDivider<PathGroup> | null;
+  /** For a restored baseline, the only local paths whose loss it reports. */
+  #recordedPaths: PathDivider<PathSet> | null = null;
   #undos: readonly Undo[];
 
   /**
@@ -70,17 +73,27 @@ export class KeptBaseline extends EvaluationUnit<Losses> {
     return this.#saved;
   }
 
+  /**
+   * Reports only the local losses that an earlier process has recorded. Its release may not have watched local paths,
+   * and an upgrade must not raise an alert for a past change.
+   */
+  restrictLocalLosses(recorded: readonly PathSet[]): void {
+    this.#recordedPaths = new PathDivider(recorded);
+  }
+
   /** Gives the saved zones their current names, and returns the names that have changed. */
   followRenames(current: readonly ZoneIdentity[]): ZoneRenames {
     const renames = findRenames(this.#zones, current);
     if (renames.size === 0) return renames;
-    const rename = (paths: PathDivider<PathGroup>) => paths.map((group) => renamePaths(group, renames));
+    const rename = <T extends PathSet>(paths: PathDivider<T>) =>
+      paths.map((group) => renamePaths(group, renames));
     this.#saved = this.#saved.renameZones(renames);
     const state = this.#saved.restore().withOptionalIc();
     this.seeds = selectSeeds(state);
     this.#zones = identifyZones(state);
     this.#nextPaths = rename(this.#nextPaths);
     this.#knownPaths &&= rename(this.#knownPaths);
+    this.#recordedPaths &&= rename(this.#recordedPaths);
     this.#undos = this.#undos.map((undo) => ({ ...undo, paths: rename(undo.paths) }));
     // The result has the old names.
     this.result = null;
@@ -98,7 +111,10 @@ export class KeptBaseline extends EvaluationUnit<Losses> {
       omitIgnoredOptions(omitInconsistentZones(current.withOptionalIc())),
     );
     return {
-      losses: losses.flatMap((loss) => this.#selectKnown(loss)).flatMap((loss) => this.#omitUndone(loss)),
+      losses: losses
+        .flatMap((loss) => selectPaths(loss, this.#knownPaths))
+        .flatMap((loss) => selectPaths(loss, isLocalPath(loss) ? this.#recordedPaths : null))
+        .flatMap((loss) => this.#omitUndone(loss)),
     };
   }
 
@@ -121,11 +137,6 @@ export class KeptBaseline extends EvaluationUnit<Losses> {
     };
   }
 
-  #selectKnown(loss: PathLoss): PathLoss[] {
-    const parts = this.#knownPaths?.divide(loss);
-    return parts?.flatMap(({ match, ...paths }) => (match ? { ...loss, ...paths } : [])) ?? [loss];
-  }
-
   /** Omits the paths that an undo has closed. If they also worked before the change, an older baseline shows them. */
   #omitUndone(loss: PathLoss): PathLoss[] {
     const { causes } = loss;
@@ -138,6 +149,13 @@ export class KeptBaseline extends EvaluationUnit<Losses> {
       ]
     );
   }
+}
+
+/** Restricts a loss to some paths; null selects all. */
+function selectPaths<T extends PathSet>(loss: PathLoss, selected: PathDivider<T> | null): PathLoss[] {
+  return (
+    selected?.divide(loss).flatMap(({ match, ...paths }) => (match ? { ...loss, ...paths } : [])) ?? [loss]
+  );
 }
 
 function selectSeeds(state: DeploymentState): DomainSelector | null {

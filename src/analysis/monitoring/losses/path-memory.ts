@@ -114,7 +114,9 @@ export class PathMemory {
       const { groups } = yield* analyzeReachabilityInSteps(
         omitIgnoredOptions(saved.restore().withOptionalIc()),
       );
-      baselines.push(new KeptBaseline(saved, groups, [], 0));
+      const baseline = new KeptBaseline(saved, groups, [], 0);
+      baseline.restrictLocalLosses(records.losses);
+      baselines.push(baseline);
     }
     const tracked = records.losses.flatMap((record): TrackedLoss[] => {
       const [baseline, lastWorking] = [baselines[record.baseline], baselines[record.lastWorking ?? -1]];

@@ -170,15 +170,15 @@ test("tenants with equal private prefixes can attach to a hub, and a deleted por
   expect(stdout.match(/^(?:hub|ts\d)(?= +FAILED)/gm)).toEqual(["ts2"]);
 });
 
-test("--include-local shows that a tenant reaches another of its zone through a hub", async () => {
+test("shows that a tenant reaches another of its zone through a hub", async () => {
   const { sandbox, nbctl, sbctl, settled } = await startTwoTenants();
   const run = async (...args: string[]) => {
     const { status, stdout } = await runOvnIc(sandbox, "reachability", "--json", "-v", ...args);
     return Object.assign({ status }, parseJsonOutput(stdout));
   };
   const hasNote = async (...args: string[]) =>
-    (await runOvnIc(sandbox, "reachability", ...args)).stdout.includes("--include-local");
-  expect([await run(), await hasNote()]).toMatchObject([{ localPaths: "none" }, false]);
+    (await runOvnIc(sandbox, "reachability", ...args)).stdout.includes("include-local");
+  expect([await run("--no-include-local"), await hasNote()]).toMatchObject([{ localPaths: "none" }, false]);
 
   // az1/lr1 and az1/lr2 learn only the network of az2/lr1, but send all other traffic to that router too.
   await nbctl(
@@ -203,17 +203,21 @@ test("--include-local shows that a tenant reaches another of its zone through a 
     sources: [expect.objectContaining({ zone: "az1", router: from })],
     destinations: [expect.objectContaining({ zone: "az1", router: to })],
   });
-  expect(await run(hub)).toMatchObject({ status: 0, localPaths: "omitted", counts: { reachable: 4 } });
-  expect(await run(hub, "--include-local")).toMatchObject({
+  expect(await run(hub, "--no-include-local")).toMatchObject({
+    status: 0,
+    localPaths: "omitted",
+    counts: { reachable: 4 },
+  });
+  expect(await run(hub)).toMatchObject({
     status: 0,
     localPaths: "included",
     counts: { reachable: 6 },
     working: expect.arrayContaining([local("lr1", "lr2"), local("lr2", "lr1")]),
   });
   expect([
+    await hasNote(hub, "--no-include-local"),
     await hasNote(hub),
-    await hasNote(hub, "--include-local"),
-    await hasNote(hub, "--zone=az2"),
+    await hasNote(hub, "--no-include-local", "--zone=az2"),
   ]).toEqual([true, false, false]);
 
   await nbctl(

@@ -1,9 +1,7 @@
-/** Tests which domains, and which pairs within one zone, are traced after a change. */
+/** Tests which domains are traced after a change, and which routers of one zone it connects. */
 import { expect, test } from "vitest";
 import { groupDomains } from "#analysis/reachability/ends/domains";
-import { listEndGroups } from "#analysis/reachability/ends/end-groups";
 import { dependsOnMovedPort, predictReachability, selectChangedDomains } from "#analysis/reachability/index";
-import { selectChangedLocalPairs } from "#analysis/reachability/local-pairs";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { SimulatedDeployment } from "#operations/pipeline/simulate/simulated-deployment";
 import { listEditsBetween } from "#test/unit/operations/pipeline/state-edits";
@@ -39,49 +37,7 @@ async function buildStates(prepare: Change, change: Change) {
 
 const keep: Change = () => {};
 const routeToBlue: Change = (layout) => layout.route(LR1, BLUE_NETWORK, VIA_BLUE);
-const routeToHub: Change = (layout) => layout.route(LR1, BLUE_NETWORK, VIA_HUB);
-const forwardAtHub: Change = (layout) => layout.route(HUB, BLUE_NETWORK, VIA_BLUE);
 const addPolicy: Change = (layout) => layout.policy(HUB, "drop", "udp");
-const reroute =
-  (router: string): Change =>
-  (layout) =>
-    layout.policy(router, "reroute", "tcp", { nexthops: [VIA_BLUE] });
-
-test.each<[string, boolean, Change, Change]>([
-  ["no change", false, routeToBlue, keep],
-  ["a new route to it", true, keep, routeToBlue],
-  ["a new route to the network above it", false, routeToBlue, (l) => l.route(LR1, "10.0.4.0/24", VIA_BLUE)],
-  ["a new route to the network below it", false, routeToBlue, (l) => l.route(LR1, "10.0.2.0/24", VIA_BLUE)],
-  ["a new route to its first host", true, keep, (l) => l.route(LR1, "10.0.3.2", VIA_BLUE)],
-  ["a new route to its last host", true, keep, (l) => l.route(LR1, "10.0.3.254", VIA_BLUE)],
-  ["a new IPv6 route", false, routeToBlue, (l) => l.route(LR1, "::/0", "fd00::1")],
-  ["a new source route", true, keep, (l) => l.route(LR1, "10.0.1.0/24", VIA_BLUE, { policy: "src-ip" })],
-  ["a deleted route of the source", true, routeToHub, (l) => routeToBlue(l.isolate())],
-  ["a new route at the source's next hop", true, routeToHub, forwardAtHub],
-  ["a new route at an unused router", false, routeToBlue, forwardAtHub],
-  ["a new route at a router that a policy may use", true, reroute(LR1), forwardAtHub],
-  ["a new policy", true, routeToBlue, addPolicy],
-  ["a new NAT rule", true, routeToBlue, (l) => l.nat(HUB, "snat", VIA_HUB, "10.0.1.0/24")],
-  ["a new policy, but no route", false, keep, addPolicy],
-  ["a new policy, and only a discard route", false, (l) => l.route(LR1, BLUE_NETWORK, "discard"), addPolicy],
-  [
-    "a new policy, and only a route to an uplink",
-    false,
-    (l) => l.uplink(LR1, "public", "192.0.2.11/24").route(LR1, "0.0.0.0/0", "192.0.2.1"),
-    addPolicy,
-  ],
-  ["a new port of the source", true, routeToBlue, (l) => l.connect(LR1, "ls5", "10.0.5.1/24")],
-  ["a new port of the destination", true, routeToBlue, (l) => l.connect(BLUE, "ls5", "10.0.5.1/24")],
-  ["a new port of another router", false, routeToBlue, (l) => l.connect(HUB, "ls5", "10.0.5.1/24")],
-])("after %s, the pair from lr1 to blue's network is traced: %s", async (_, expected, prepare, change) => {
-  const states = await buildStates(prepare, change);
-  const groups = groupDomains(states).flatMap(listEndGroups);
-  const [from, to] = ["10.0.1.0/24", BLUE_NETWORK].map((network) =>
-    groups.find(({ networks }) => networks.some(({ prefix }) => prefix === network)),
-  );
-  const isSelected = selectChangedLocalPairs(states[0]);
-  expect(from && to && [isSelected(from, to), isSelected(from, from)]).toEqual([expected, false]);
-});
 
 const disableBlue =
   (enabled: boolean): Change =>

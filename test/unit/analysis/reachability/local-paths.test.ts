@@ -1,17 +1,19 @@
 /** Tests the paths between the routers of one zone. OVSDB_TEST_RULE_SETS sets the number of random hubs of each kind. */
 import { expect, test } from "vitest";
-import { analyzeLocalPaths, analyzeReachability, hasLocalPaths } from "#analysis/reachability/index";
-import { computeStatus } from "#analysis/status/status";
+import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
+import { isLocalPath } from "#analysis/paths/paths";
+import { deliversAny } from "#analysis/paths/total-loss";
+import { analyzeReachability, compareReachability, predictReachability } from "#analysis/reachability/index";
+import { CREATOR_KEY, SHARED_TRANSIT_KEY } from "#core/schema/keys/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import type { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
-import { copyState, expectLocalPathsOfEveryPair } from "#test/harness/analysis/every-pair";
+import { expectPathsOfEveryPair } from "#test/harness/analysis/every-pair";
 import type { HubRouter } from "./hub-fixture.ts";
 import { buildHubFixture, convergeFixture } from "./hub-fixture.ts";
 import { generateHubStates } from "./random-hubs.ts";
 import { buildHub, DEFAULT_ROUTE } from "./tenant-hub.ts";
 
 const COUNT = Number(process.env.OVSDB_TEST_RULE_SETS ?? 1);
-const ALL = () => true;
 const FILTERED = { transitOptions: { "ic-route-filter-learn": "10.9.0.0/16" } };
 const VIA_SERVICE = { ...FILTERED, static_routes: [{ ip_prefix: "10.0.0.0/8", nexthop: "169.254.2.1" }] };
 
@@ -39,14 +41,16 @@ function detach(fixture: DeploymentFixture, router: string): void {
 
 const converge = async (fixture: DeploymentFixture) => (await convergeFixture(fixture)).getState();
 
-/** Describes the paths from r1-1. Also checks that they are found without a trace. */
+const listLocalPaths = (state: DeploymentState) => analyzeReachability(state).groups.filter(isLocalPath);
+
+/** Describes the paths from r1-1. */
 function describeLocalPaths(state: DeploymentState): string[] {
-  const groups = analyzeLocalPaths(state, ALL);
-  expect(hasLocalPaths(copyState(state), ALL)).toBe(groups.length > 0);
-  return groups
+  return listLocalPaths(state)
     .filter(({ sources }) => sources[0]?.router === "r1-1")
-    .flatMap(({ verdict, works, destinations }) =>
-      destinations.map(({ prefix }) => `${prefix} ${verdict}${works ? " works" : ""}`),
+    .flatMap((group) =>
+      group.destinations.map(
+        ({ prefix }) => `${prefix} ${group.verdict}${deliversAny(group) ? " works" : ""}`,
+      ),
     )
     .sort();
 }
@@ -82,11 +86,10 @@ test("a disabled port breaks no path from or to a network that both tenants use"
     { networks: ["10.1.1.1/24", "10.5.0.1/24"] },
     { networks: ["10.2.1.1/24", "10.5.0.1/24"], isDisabled: true },
   );
-  const paths = analyzeLocalPaths(await converge(fixture), ALL).flatMap(
-    ({ sources, destinations, verdict }) =>
-      sources
-        .filter(({ router }) => router === "r1-1")
-        .flatMap((from) => destinations.map((to) => `${from.prefix} ${to.prefix} ${verdict}`)),
+  const paths = listLocalPaths(await converge(fixture)).flatMap(({ sources, destinations, verdict }) =>
+    sources
+      .filter(({ router }) => router === "r1-1")
+      .flatMap((from) => destinations.map((to) => `${from.prefix} ${to.prefix} ${verdict}`)),
   );
   expect(paths.sort()).toEqual([
     "10.1.1.0/24 10.2.1.0/24 broken",
@@ -110,7 +113,7 @@ test.each<[string, Partial<HubRouter>, Partial<HubRouter>]>([
     { networks: ["10.2.1.1/24"], ...second },
   ];
   const state = await converge(buildHubFixture({ 1: routers, 2: [] }));
-  expect([hasLocalPaths(state, ALL), analyzeLocalPaths(state, ALL)]).toEqual([false, []]);
+  expect(listLocalPaths(state)).toEqual([]);
 });
 
 test.each([
@@ -162,7 +165,7 @@ test("two routers that meet on a transit router have local paths", () => {
   expect(describeLocalPaths(new DeploymentState(fixture.dumps))).toEqual(["10.2.1.0/24 reachable works"]);
 });
 
-test("a peer has no local paths, and neither has a selection without the zone", async () => {
+test("a peer has no local paths", async () => {
   const state = await converge(buildTenants({}));
   const { dumps, rows } = state;
   const ofAz2 = new DeploymentState(
@@ -170,26 +173,181 @@ test("a peer has no local paths, and neither has a selection without the zone", 
     { ...rows, zones: rows.zones.slice(1) },
   );
   expect(describeLocalPaths(ofAz2)).toEqual([]);
-  expect(hasLocalPaths(state, ({ sources }) => sources[0]?.zone === "az2")).toBe(false);
 });
 
-test("the local paths change neither the paths between zones nor the status", async () => {
-  const state = await converge(buildTenants(VIA_SERVICE, { ...VIA_SERVICE, isDisabled: true }));
-  const untouched = copyState(state);
-  expect(analyzeLocalPaths(state, ALL)).not.toEqual([]);
-  expect(analyzeReachability(state)).toEqual(analyzeReachability(untouched));
-  expect(computeStatus(state)).toEqual(computeStatus(untouched));
+const listFindings = (state: DeploymentState, baseline?: DeploymentState) =>
+  runChecks(state, DOCTOR_CHECKS, { baseline })
+    .findings.filter(({ paths }) => paths !== undefined)
+    .map(({ code, severity, rows }) => `${code} ${severity} ${rows[0]?.name}`);
+
+/** Describes the changes of the paths between r1-1 and r1-2, or between r1-1 and the router `other`. */
+function describeChanges(before: DeploymentState, after: DeploymentState, other = "r1-2"): string[] {
+  return compareReachability(before, after)
+    .map(({ sources: [from], destinations: [to], effect, grade }) => [
+      from?.router,
+      to?.router,
+      grade ?? effect,
+    ])
+    .filter((words) => words.includes("r1-1") && words.includes(other))
+    .map((words) => words.join(" "))
+    .sort();
+}
+
+test("routers without a route to each other are not connected, even with a default route", async () => {
+  const fixture = buildTenants(DEFAULT_ROUTE);
+  for (const zone of ["az1", "az2"] as const)
+    fixture.set(`${zone}.nb`, "NB_Global", zone, { options: { "ic-route-adv": "false" } });
+  const state = await converge(fixture);
+  expect(new Set(listLocalPaths(state).map(({ verdict }) => verdict))).toEqual(new Set(["not-connected"]));
 });
+
+test("a static route opens a filtered path one way", async () => {
+  const static_routes = [{ ip_prefix: "10.2.1.0/24", nexthop: "169.254.1.2" }];
+  const state = await converge(buildTenants({ ...FILTERED, static_routes }, FILTERED));
+  expect(
+    listLocalPaths(state).map(({ sources, verdict, isOneWay }) => [sources[0]?.router, verdict, isOneWay]),
+  ).toEqual([
+    ["r1-1", "blocked", true],
+    ["r1-2", "blocked", undefined],
+  ]);
+});
+
+test.each<[string, string, (fixture: DeploymentFixture) => unknown]>([
+  [
+    "a filter",
+    "closed",
+    (fixture) =>
+      fixture.set("az1.nb", "Logical_Router_Port", "r1-2-ts1", { options: FILTERED.transitOptions }),
+  ],
+  [
+    "the detachment of one router",
+    "removed",
+    (fixture) =>
+      fixture
+        .drop("az1.nb", "Logical_Router_Port", "r1-2-ts1")
+        .drop("az1.nb", "Gateway_Chassis", "r1-2-ts1")
+        .drop("az1.nb", "Logical_Switch_Port", "ts1-r1-2")
+        .set("az1.nb", "Logical_Switch", "ts1", { ports: ["ts1-r1-1", "ts1-r2-1"] })
+        .set("az1.nb", "Logical_Router", "r1-2", { ports: ["r1-2-p0"] }),
+  ],
+])("after %s, a local path has the grade %s", async (_, grade, change) => {
+  const fixture = buildTenants({});
+  const before = await converge(fixture);
+  change(fixture);
+  expect(describeChanges(before, await converge(fixture))).toEqual([
+    `r1-1 r1-2 ${grade}`,
+    `r1-2 r1-1 ${grade}`,
+  ]);
+});
+
+/** Adds the gateway gw3 to az1. The port of r1-2 prefers one gateway, and is active on another or the same. */
+function placeSecondPort(preferred: string, active: string): DeploymentFixture {
+  const fixture = buildTenants({}, { gateway: "gw1" });
+  for (const database of ["az1.sb", "az2.sb"] as const)
+    fixture
+      .add(database, "Encap", { _uuid: "gw3", type: "geneve", ip: "192.0.2.33", chassis_name: "gw3" })
+      .add(database, "Chassis", {
+        name: "gw3",
+        encaps: ["gw3"],
+        other_config: database === "az1.sb" ? { "is-interconn": "true" } : { "is-remote": "true" },
+      });
+  return fixture
+    .set("az1.nb", "Gateway_Chassis", "r1-2-ts1", { chassis_name: preferred })
+    .set("az1.sb", "Port_Binding", "cr-r1-2-ts1", { chassis: active });
+}
+
+test("differing gateways are one warning, and an error on the path to a hub's service", async () => {
+  const fixture = placeSecondPort("gw3", "gw3");
+  const state = await converge(fixture);
+  expect(listFindings(state)).toEqual(["IC0428 warning r1-2-ts1"]);
+  const owner = { [CREATOR_KEY.name]: "hub" };
+  fixture
+    .set("ic.nb", "Transit_Switch", "ts1", { external_ids: { ...owner, [SHARED_TRANSIT_KEY.name]: "true" } })
+    .set("az1.nb", "Logical_Switch_Port", "ts1-r1-2", { external_ids: owner });
+  expect(listFindings(await converge(fixture))).toEqual(["IC0428 error r1-1-ts1"]);
+});
+
+test.each([
+  ["gw1", "closed", true],
+  ["gw3", "retired", false],
+])(
+  "a port that preferred %s and moves to gw3 loses its local paths as %s",
+  async (preferred, grade, wasUsed) => {
+    const fixture = placeSecondPort(preferred, "gw1");
+    const routes = [
+      ["r1-1", "10.2.1.0/24", "169.254.1.2"],
+      ["r1-2", "10.1.1.0/24", "169.254.1.1"],
+    ] as const;
+    for (const [router, ip_prefix, nexthop] of routes)
+      fixture.append("az1.nb", ["Logical_Router", router, "static_routes"], "Logical_Router_Static_Route", {
+        ip_prefix,
+        nexthop,
+      });
+    const before = new DeploymentState(fixture.dumps);
+    const after = new DeploymentState(
+      fixture.set("az1.sb", "Port_Binding", "cr-r1-2-ts1", { chassis: "gw3" }).dumps,
+    );
+    expect(describeChanges(before, after)).toEqual([`r1-1 r1-2 ${grade}`, `r1-2 r1-1 ${grade}`]);
+    const { broken } = predictReachability(before, after);
+    expect(broken.filter(isLocalPath).map((paths) => paths.wasUsed)).toEqual([wasUsed, wasUsed]);
+  },
+);
+
+test.each<[string, object, string, string[]]>([
+  [
+    "all traffic",
+    {},
+    "ip4.src == 10.1.1.0/24 && ip4.dst == 10.9.0.0/24",
+    ["r1-1 r2-1 isolated", "r2-1 r1-1 closed"],
+  ],
+  [
+    "one port",
+    { protocol: "tcp", port: 22 },
+    "ip4.dst == 10.9.0.0/24 && tcp.dst == 22",
+    ["r1-1 r2-1 isolated"],
+  ],
+  [
+    "a part of the lost traffic",
+    { protocol: "tcp", port: 22 },
+    "ip4.src == 10.1.1.0/24",
+    ["r1-1 r2-1 closed", "r2-1 r1-1 closed"],
+  ],
+  [
+    "another prefix",
+    { to_prefix: "10.8.0.0/24" },
+    "ip4.src == 10.1.1.0/24",
+    ["r1-1 r2-1 closed", "r2-1 r1-1 closed"],
+  ],
+])("a policy and an assertion that forbids %s", async (_, restriction, match, expected) => {
+  const policies = [{ priority: 1, match, action: "drop" }];
+  const [before, after] = [await buildWithAssertion({}), await buildWithAssertion({ policies }, restriction)];
+  expect(describeChanges(before, after, "r2-1")).toEqual(expected);
+});
+
+test("a filter that enforces an assertion loses neither direction", async () => {
+  const after = await buildWithAssertion({ transitOptions: { "ic-route-filter-learn": "10.2.0.0/16" } });
+  expect(describeChanges(await buildWithAssertion({}), after, "r2-1")).toEqual(["r1-1 r2-1 isolated", "r2-1 r1-1 isolated"]);
+});
+
+/** Builds a hub on which r1-1 must not reach r2-1. */
+function buildWithAssertion(first: Partial<HubRouter>, restriction = {}): Promise<DeploymentState> {
+  const assertion = { from: "az1/r1-1", to: "az2/r2-1", expect: "unreachable", ...restriction };
+  return converge(
+    buildTenants(first, {}).set("ic.nb", "Transit_Switch", "ts1", {
+      external_ids: { [SHARED_TRANSIT_KEY.name]: "true", "ovn-ic-assertions-test": JSON.stringify([assertion]) },
+    }),
+  );
+}
 
 test("the tenants that a filter separates share one result", async () => {
   const state = await buildHub("allow lists", () => DEFAULT_ROUTE);
-  const blocked = analyzeLocalPaths(state, ALL).filter(
+  const blocked = listLocalPaths(state).filter(
     ({ verdict, sources }) => verdict === "blocked" && sources[0]?.router === "r1-2",
   );
   expect(blocked.map(({ destinations }) => destinations.map(({ router }) => router))).toEqual([
     ["r1-3", "r1-4", "r1-5"],
   ]);
-  expectLocalPathsOfEveryPair(state);
+  expectPathsOfEveryPair(state);
 });
 
 test.each(
@@ -198,6 +356,6 @@ test.each(
   ),
 )("a hub with %s and random rules %i has the local paths of tracing every pair", async (kind, seed) => {
   const [state] = await generateHubStates(kind, seed);
-  expect(hasLocalPaths(state, ALL)).toBe(true);
-  expectLocalPathsOfEveryPair(state);
+  expect(listLocalPaths(state)).not.toEqual([]);
+  expectPathsOfEveryPair(state);
 });

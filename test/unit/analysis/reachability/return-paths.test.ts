@@ -64,7 +64,7 @@ test.for([
   ({ hypervisor, encapsulations, verdict }) => {
     const deployment = buildDeployment(hypervisor, encapsulations);
     const groups = analyzeReachability(deployment).groups.filter(
-      ({ sources }) => sources[0]?.router === "r2-1",
+      ({ sources, destinations }) => sources[0]?.router === "r2-1" && destinations[0]?.zone === "az1",
     );
     expect(groups.map((group) => group.verdict)).toEqual([verdict]);
     expectPathsOfEveryPair(deployment);

@@ -38,6 +38,8 @@ test("a tenant whose route another rule of the source rejects is not part of the
   };
   const deployment = await buildHub("allow lists", (n, i) => (n === 1 && i === 2 ? { transitOptions } : {}));
   expect(describeTenantPaths(deployment).filter((line) => line.startsWith("blocked"))).toEqual([
+    "blocked r1-3,r1-5",
+    "blocked r1-4",
     "blocked r2-3,r2-5",
     "blocked r2-4",
   ]);
