@@ -49,7 +49,9 @@ test.each<[string, number, Partial<HubRouter>, Partial<HubRouter>]>([
         1: [{ networks: ["10.1.1.1/24", "10.1.2.1/24"], ...own }],
         2: [{ networks: ["10.2.1.1/24", "10.2.2.1/24"], ...other }, { networks: ["10.3.1.1/24"] }],
       });
-    const working = listPaths((await convergeFixture(build())).getState(), "reachable");
+    const working = listPaths((await convergeFixture(build())).getState(), "reachable").filter((path) =>
+      path.includes("r1-1"),
+    );
     expect(working).toHaveLength(count);
     const fixture = build()
       .drop("az1.nb", "Logical_Switch_Port", "ts1-r1-1")

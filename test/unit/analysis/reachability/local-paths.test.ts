@@ -326,7 +326,10 @@ test.each<[string, object, string, string[]]>([
 
 test("a filter that enforces an assertion loses neither direction", async () => {
   const after = await buildWithAssertion({ transitOptions: { "ic-route-filter-learn": "10.2.0.0/16" } });
-  expect(describeChanges(await buildWithAssertion({}), after, "r2-1")).toEqual(["r1-1 r2-1 isolated", "r2-1 r1-1 isolated"]);
+  expect(describeChanges(await buildWithAssertion({}), after, "r2-1")).toEqual([
+    "r1-1 r2-1 isolated",
+    "r2-1 r1-1 isolated",
+  ]);
 });
 
 /** Builds a hub on which r1-1 must not reach r2-1. */
@@ -334,7 +337,10 @@ function buildWithAssertion(first: Partial<HubRouter>, restriction = {}): Promis
   const assertion = { from: "az1/r1-1", to: "az2/r2-1", expect: "unreachable", ...restriction };
   return converge(
     buildTenants(first, {}).set("ic.nb", "Transit_Switch", "ts1", {
-      external_ids: { [SHARED_TRANSIT_KEY.name]: "true", "ovn-ic-assertions-test": JSON.stringify([assertion]) },
+      external_ids: {
+        [SHARED_TRANSIT_KEY.name]: "true",
+        "ovn-ic-assertions-test": JSON.stringify([assertion]),
+      },
     }),
   );
 }

@@ -64,7 +64,7 @@ test("the topology lists each router of a group, and marks a cause that names an
   const { groups } = analyzeReachability(deployment);
   const findCause = (router: string) =>
     buildDestinations(deployment, groups)
-      .find((destination) => destination.router === router)
+      .destinations.find((destination) => destination.router === router)
       ?.sources.find((source) => source.router === "r1-2")?.cause;
   expect(findCause("r2-3")).toMatch(/^in az1, router r1-2 has no route to 10\.3\.2\.2;/);
   expect(findCause("r2-5")).toBe(`same cause as for the paths to az2/r2-3: ${findCause("r2-3")}`);
