@@ -103,7 +103,7 @@ function getListKey(networks: readonly IdentifiedNetwork[], tenants: readonly st
 
 /** @param intern returns the index of a list in `Topology.prefixLists` */
 function buildSource(
-  { sources, transits, labels, verdict, cause, crossings }: LabeledPaths,
+  { sources, transits, labels, verdict, isOneWay, cause, crossings }: LabeledPaths,
   intern: (prefixes: string[]) => number,
 ): TopologySource[] {
   const listPorts = (end: "from" | "to") =>
@@ -115,6 +115,7 @@ function buildSource(
     transits,
     ...labels,
     verdict,
+    ...(isOneWay && { isOneWay }),
     cause,
     sendingPorts: listPorts("from"),
     receivingPorts: listPorts("to"),

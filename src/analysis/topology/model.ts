@@ -194,6 +194,8 @@ export interface TopologySource extends PathNetwork, RouterIdentity {
   /** Set if the tenants at the ends are not meant to reach each other. `tenants` then has only the shared transits. */
   readonly isUnintended?: true;
   readonly verdict: PathVerdict;
+  /** Set if some requests arrive, but get no reply. The verdict and the cause then describe the reply. */
+  readonly isOneWay?: true;
   /** A description of the most severe cause; null if the paths are reachable. */
   readonly cause: string | null;
   /** The transit ports through which working requests and replies leave their zones. */

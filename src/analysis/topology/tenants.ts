@@ -21,9 +21,10 @@ export function buildTenants(
   findingIndex: FindingIndex,
 ): TopologyTenant[] {
   const paths = destinations.flatMap(({ prefixes, sources }) =>
-    sources.map(({ tenants, verdict, networkCount }) => ({
+    sources.map(({ tenants, verdict, isOneWay, networkCount }) => ({
       tenants,
-      verdict,
+      // The headline must not count delivered requests as blocked.
+      verdict: isOneWay ? "reachable" : verdict,
       count: networkCount * prefixes.length,
     })),
   );

@@ -1,11 +1,11 @@
 /** Shows the verdicts of paths. */
 
-import type { PathVerdict, Topology, TopologyDestination } from "#analysis/topology/model";
+import type { Topology, TopologyDestination, TopologySource } from "#analysis/topology/model";
 import { describeRouter } from "#analysis/topology/model";
-import { formatVerdict, VERDICT_ORDER } from "#analysis/topology/path-verdicts";
+import { formatVerdict } from "#analysis/topology/path-verdicts";
 import { groupByKeys } from "#core/util/group-by";
-import type { VerdictCounts } from "../model/paths.ts";
-import { countVerdicts } from "../model/paths.ts";
+import type { ShownVerdict, VerdictCounts } from "../model/paths.ts";
+import { countVerdicts, getShownVerdict, SHOWN_VERDICTS } from "../model/paths.ts";
 import type { ZoneRouter } from "../model/topology-index.ts";
 import { getRouterLocation } from "../model/topology-index.ts";
 import type { IconName } from "../util/dom.ts";
@@ -15,9 +15,10 @@ import { renderLink } from "./link.ts";
 import { renderNameList } from "./name-list.ts";
 import { renderHtmlTable } from "./table.ts";
 
-const VERDICT_STYLES: Readonly<Record<PathVerdict, readonly [icon: IconName, className: string]>> = {
+const VERDICT_STYLES: Readonly<Record<ShownVerdict, readonly [icon: IconName, className: string]>> = {
   broken: ["failed", "broken"],
   "partly-broken": ["warning", "broken"],
+  "one-way": ["warning", "one-way"],
   unknown: ["unknown", "unknown"],
   reachable: ["ok", "reachable"],
   peer: ["unknown", "reachable"],
@@ -30,8 +31,8 @@ const MAX_LABELLED_ZONES = 8;
 
 /** Returns a phrase for each verdict, such as `2 paths partly broken`. */
 export function describeVerdicts(counts: VerdictCounts): string[] {
-  return VERDICT_ORDER.filter((verdict) => counts.has(verdict)).map(
-    (verdict) => `${formatQuantity(counts.get(verdict) ?? 0, "path")} ${formatVerdict(verdict)}`,
+  return SHOWN_VERDICTS.filter((verdict) => counts.has(verdict)).map(
+    (verdict) => `${formatQuantity(counts.get(verdict) ?? 0, "path")} ${labelVerdict(verdict)}`,
   );
 }
 
@@ -47,10 +48,10 @@ export function renderReachabilityMatrix({ zones, destinations }: Topology): HTM
   if (rows.length === 0) return null;
   const renderCell = (from: string, to: string) => {
     const counts = countVerdicts(byZone.get(to) ?? [], from);
-    const verdicts = VERDICT_ORDER.filter((verdict) => counts.has(verdict));
+    const verdicts = SHOWN_VERDICTS.filter((verdict) => counts.has(verdict));
     if (columns.length <= MAX_LABELLED_ZONES)
       return verdicts.map((verdict) =>
-        h("div", {}, renderVerdict(verdict, `${counts.get(verdict)} ${formatVerdict(verdict)}`)),
+        h("div", {}, renderVerdict(verdict, `${counts.get(verdict)} ${labelVerdict(verdict)}`)),
       );
     const title = `${from} to ${to}: ${describeVerdicts(counts).join(", ")}`;
     return verdicts.slice(0, 1).map((verdict) => {
@@ -58,7 +59,7 @@ export function renderReachabilityMatrix({ zones, destinations }: Topology): HTM
       return h("span", { class: `state ${className}`, title }, icon(name, title));
     });
   };
-  return renderHtmlTable("Paths between zones", rows, [
+  return renderHtmlTable("Paths by zone", rows, [
     { title: "From", cell: (zone) => renderLink({ view: "zone", zone }, zone) },
     ...columns.map((to) => ({ title: `To ${to}`, cell: (from: string) => renderCell(from, to) })),
   ]);
@@ -72,7 +73,7 @@ export function renderPathTable(
 ): HTMLElement | null {
   const rows = destinations
     .flatMap((destination) => destination.sources.map((source) => ({ source, destination })))
-    .sort((a, b) => rankFailuresFirst(a.source.verdict) - rankFailuresFirst(b.source.verdict));
+    .sort((a, b) => rankFailuresFirst(a.source) - rankFailuresFirst(b.source));
   if (rows.length === 0) return null;
   return renderHtmlTable(title, rows, [
     { title: "From", cell: ({ source }) => renderRouter(source) },
@@ -82,18 +83,38 @@ export function renderPathTable(
     },
     { title: "To", cell: ({ destination }) => renderRouter(destination) },
     { title: "Destination", cell: ({ destination }) => renderNameList(destination.prefixes, 1) },
-    { title: "Verdict", cell: ({ source }) => renderVerdict(source.verdict, formatVerdict(source.verdict)) },
+    { title: "Verdict", cell: ({ source }) => renderPathVerdict(source) },
     { title: "Cause", cell: ({ source }) => source.cause },
   ]);
 }
 
-function rankFailuresFirst(verdict: PathVerdict): number {
+/** Ranks the packets between tenants that are not meant to reach each other with the broken paths. */
+function rankFailuresFirst(source: TopologySource): number {
+  if (isLeak(source)) return 0;
+  const verdict = getShownVerdict(source);
   return verdict === "reachable" || verdict === "peer"
-    ? VERDICT_ORDER.length
-    : VERDICT_ORDER.indexOf(verdict);
+    ? SHOWN_VERDICTS.length
+    : SHOWN_VERDICTS.indexOf(verdict);
 }
 
-function renderVerdict(verdict: PathVerdict, label: string): HTMLElement {
+function isLeak({ isUnintended, isOneWay, verdict }: TopologySource): boolean {
+  return isUnintended === true && (isOneWay ?? (verdict === "reachable" || verdict === "partly-broken"));
+}
+
+function labelVerdict(verdict: ShownVerdict): string {
+  return verdict === "one-way" ? "open one way" : formatVerdict(verdict);
+}
+
+function renderPathVerdict(source: TopologySource): HTMLElement[] {
+  const verdict = getShownVerdict(source);
+  return [
+    renderVerdict(verdict, labelVerdict(verdict)),
+    ...(source.isOneWay ? [h("div", {}, "requests arrive, but get no reply")] : []),
+    ...(isLeak(source) ? [h("div", { class: "state one-way" }, icon("warning"), "not intended")] : []),
+  ];
+}
+
+function renderVerdict(verdict: ShownVerdict, label: string): HTMLElement {
   const [name, className] = VERDICT_STYLES[verdict];
   return h("span", { class: `state ${className}` }, icon(name), label);
 }

@@ -1,5 +1,6 @@
 import type { DrawingLabel } from "#analysis/topology/labels";
-import { labelGateways, labelName } from "#analysis/topology/labels";
+import { labelGateways, labelName, labelWithState } from "#analysis/topology/labels";
+import type { TransitDatapath } from "#analysis/topology/model";
 import { getPortRouterKey } from "#analysis/topology/model";
 import { isPortBound } from "#analysis/topology/port-gateways";
 import { groupByKeys } from "#core/util/group-by";
@@ -100,6 +101,8 @@ export function layoutScene(
   const all = [...leftPorts, ...rightPorts];
   const [first, second] = isNarrow ? [all, []] : [leftPorts, rightPorts];
   const transits = [...new Set(all.map((attached) => attached.transit))];
+  const getState = (datapath: TransitDatapath) => index.getPortsState(datapath, [...left, ...right]);
+  const labelTransit = (datapath: TransitDatapath) => labelWithState(datapath.name, getState(datapath));
   const widths = measureCards(all, options);
   // Only names can be shortened, so a card with many gateways may have to exceed the limit.
   const cramped = measureCards(all, {
@@ -108,10 +111,7 @@ export function layoutScene(
   });
   const card = Math.max(Math.min(widths.card, limits.maxCard), cramped.card, limits.minCard);
   const transit = Math.min(
-    Math.max(
-      limits.minTransit,
-      ...transits.map((datapath) => measure("transit", index.labelTransit(datapath))),
-    ),
+    Math.max(limits.minTransit, ...transits.map((datapath) => measure("transit", labelTransit(datapath)))),
     limits.maxTransit,
   );
   const sides = second.length === 0 ? 1 : 2;
@@ -130,8 +130,8 @@ export function layoutScene(
   const nodes = transits.map(
     (datapath, i): SceneBox => ({
       id: `t${i}`,
-      kind: index.getTransitState(datapath) === "failed" ? "failed-transit" : "transit",
-      label: index.labelTransit(datapath),
+      kind: getState(datapath) === "failed" ? "failed-transit" : "transit",
+      label: labelTransit(datapath),
       x: card + gap + transit / 2,
       y: top + i * pitch,
       width: transit,

@@ -61,5 +61,8 @@ function withdrawZone(zone: TopologyZone, reason: string): TopologyZone {
 
 function withdrawPaths(destination: TopologyDestination, cause: string): TopologyDestination {
   const unknown = { verdict: "unknown", cause, sendingPorts: [], receivingPorts: [] } as const;
-  return { ...destination, sources: destination.sources.map((source) => ({ ...source, ...unknown })) };
+  return {
+    ...destination,
+    sources: destination.sources.map(({ isOneWay: _, ...source }) => ({ ...source, ...unknown })),
+  };
 }

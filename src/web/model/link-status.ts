@@ -2,6 +2,7 @@
 
 import type { TopologySource } from "#analysis/topology/model";
 import { isPortBound } from "#analysis/topology/port-gateways";
+import { getShownVerdict } from "./paths.ts";
 import type { AttachedPort, TopologyIndex } from "./topology-index.ts";
 import { isSameRouter } from "./topology-index.ts";
 
@@ -32,12 +33,13 @@ export function createLinkStatusLookup(
   const getIdleState = ({ port }: AttachedPort): LinkStatus["state"] => {
     if (!isPortBound(port)) return "unbound";
     const own = sources.filter((source) => isSameRouter(source, port));
-    const verdicts = new Set(own.map(({ verdict }) => verdict));
+    const verdicts = new Set(own.map(getShownVerdict));
     // The fault of a broken path can be at the destination's port, at which no path starts.
     const isAtFault = hasBrokenPath && index.getFindings(port).some(({ paths }) => paths !== undefined);
     if (isAtFault || verdicts.has("broken") || verdicts.has("partly-broken")) return "broken";
     if (verdicts.has("unknown") || index.zones.get(port.zone)?.loaded !== true) return "unknown";
-    return verdicts.size === 0 || verdicts.has("reachable") || verdicts.has("peer") ? "default" : "blocked";
+    const isOpen = verdicts.has("reachable") || verdicts.has("peer") || verdicts.has("one-way");
+    return verdicts.size === 0 || isOpen ? "default" : "blocked";
   };
   return (attached) => {
     const [toRouter, toTransit] = [receiving.has(attached.port.name), sending.has(attached.port.name)];

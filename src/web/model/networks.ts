@@ -27,7 +27,8 @@ export const NETWORK_KIND_LABELS: Readonly<Record<TenantNetwork["kind"], string>
   host: "address",
 };
 
-const PROBLEM_STATES: readonly HealthState[] = ["failed", "degraded", "unknown"];
+/** The states that are not healthy, worst first. */
+export const PROBLEM_STATES: readonly HealthState[] = ["failed", "degraded", "unknown"];
 
 /** The lookup tables for the networks of a topology. */
 export class NetworkIndex {
@@ -118,6 +119,7 @@ export function rankHealth({ paths, tenantState }: PrefixHealth): number {
     paths.has("broken"),
     paths.has("partly-broken"),
     ...PROBLEM_STATES.map((state) => state === tenantState),
+    paths.has("one-way"),
     paths.has("unknown"),
     paths.has("blocked"),
     true,

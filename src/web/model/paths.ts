@@ -1,10 +1,29 @@
 /** Selects and counts the paths of a topology. The verdicts come from the reachability analysis. */
 
-import type { PathVerdict, TopologyDestination, TransitRoute } from "#analysis/topology/model";
+import type {
+  PathVerdict,
+  TopologyDestination,
+  TopologySource,
+  TransitRoute,
+} from "#analysis/topology/model";
+import { VERDICT_ORDER } from "#analysis/topology/path-verdicts";
 import { parsePrefix, prefixContains } from "#core/net/prefix";
 
+/** A verdict, or `one-way` in place of a verdict that would suggest isolation although requests arrive. */
+export type ShownVerdict = PathVerdict | "one-way";
+
+/** All values of `ShownVerdict`, in the order in which they represent a pair of zones. */
+export const SHOWN_VERDICTS = VERDICT_ORDER.flatMap((verdict): ShownVerdict[] =>
+  verdict === "unknown" ? ["one-way", verdict] : [verdict],
+);
+
 /** The number of paths that have each verdict. */
-export type VerdictCounts = ReadonlyMap<PathVerdict, number>;
+export type VerdictCounts = ReadonlyMap<ShownVerdict, number>;
+
+/** Returns the verdict with which some paths are shown and counted. */
+export function getShownVerdict({ verdict, isOneWay }: TopologySource): ShownVerdict {
+  return isOneWay && (verdict === "blocked" || verdict === "not-connected") ? "one-way" : verdict;
+}
 
 /**
  * Finds the routed destinations whose prefix is `network`. If there are none, `network` may be an aggregate or
@@ -35,10 +54,12 @@ export function findDestinations(
 
 /** Counts the paths to the destinations from one zone, or from all zones. */
 export function countVerdicts(destinations: readonly TopologyDestination[], from?: string): VerdictCounts {
-  const counts = new Map<PathVerdict, number>();
+  const counts = new Map<ShownVerdict, number>();
   for (const { prefixes, sources } of destinations)
-    for (const { zone, verdict, networkCount } of sources)
-      if (from === undefined || zone === from)
-        counts.set(verdict, (counts.get(verdict) ?? 0) + networkCount * prefixes.length);
+    for (const source of sources) {
+      if (from !== undefined && source.zone !== from) continue;
+      const verdict = getShownVerdict(source);
+      counts.set(verdict, (counts.get(verdict) ?? 0) + source.networkCount * prefixes.length);
+    }
   return counts;
 }

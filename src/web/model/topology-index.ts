@@ -4,6 +4,7 @@ import type { DrawingLabel } from "#analysis/topology/labels";
 import { labelWithState } from "#analysis/topology/labels";
 import type {
   DoctorFinding,
+  HealthState,
   RouterIdentity,
   Topology,
   TopologyDestination,
@@ -17,6 +18,7 @@ import type {
 import { describePortRouter, getRouterReference, indexTransitStates } from "#analysis/topology/model";
 import { networkKey } from "#core/net/prefix";
 import { groupByKeys, selectDistinct } from "#core/util/group-by";
+import { PROBLEM_STATES } from "./networks.ts";
 import type { ViewLocation } from "./view-location.ts";
 
 /** A port, together with its transit switch or transit router. */
@@ -85,6 +87,16 @@ export class TopologyIndex {
   /** @param kind needed only because a transit switch and a transit router can have the same name */
   findTenant(name: string, kind?: TopologyTenant["kind"]): TopologyTenant | undefined {
     return this.#tenantsByName.get(name)?.find((tenant) => kind === undefined || tenant.kind === kind);
+  }
+
+  /** Returns the state of a transit datapath for some of its ports. It omits the faults of the other tenants. */
+  getPortsState(transit: TransitDatapath, ports: readonly AttachedPort[]): HealthState {
+    const own = ports.filter((attached) => attached.transit === transit);
+    const tenants = own.flatMap(({ port }) => this.findTenant(port.tenants?.[0] ?? "") ?? []);
+    if (own.length === transit.ports.length || tenants.length < own.length)
+      return this.getTransitState(transit);
+    const states = [transit.fault?.state, ...tenants.map(({ verdict }) => verdict.state)];
+    return PROBLEM_STATES.find((state) => states.includes(state)) ?? "healthy";
   }
 
   /** Lists the ports that a tenant has on shared transits. */

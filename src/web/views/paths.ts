@@ -8,7 +8,7 @@ export function buildPathsView({ topology }: TopologyIndex): WebView {
   const { destinations } = topology;
   return {
     kind: "Reachability",
-    title: "Paths between zones",
+    title: "All paths",
     facts: describeVerdicts(countVerdicts(destinations)),
     diagram: null,
     sections: [renderPathTable(topology, "Paths", destinations)],

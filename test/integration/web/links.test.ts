@@ -215,7 +215,7 @@ describe("tenants with a transit router, an inner router, awkward names and a fa
         return [...new Set(transits), ...(await list("Verdict")), ownLinks].join(" ");
       }),
     );
-    expect(views.sort()).toEqual(["ts-t2 broken broken 1", "ts-t3 reachable reachable 1"]);
+    expect(views.sort()).toEqual(["ts-t2 broken broken 2", "ts-t3 reachable reachable 2"]);
     await page.getByRole("combobox").fill("az1/vpc-t2");
     await expect
       .poll(() => page.getByRole("option", { name: /vpc-t2 \(\w{8}\)/ }).count(), {

@@ -105,6 +105,7 @@ describe("tenants with equal addresses, of which t2 has failed", () => {
       ...addNetwork("t4", "narrow", "10.22.5.1/24 fd00::a/64"),
       ...addNetwork("t3", "wide", "10.22.0.1/16"),
       ...Array.from({ length: 105 }, (_, i) => `lsp-add wide idle${i}`),
+      "lsp-add wide vpc",
       "lrp-set-enabled lrp-vpc-t2-ts-t2 disabled",
     );
     await sandbox.run("ovn-nbctl", ["--wait=sb", ...commands], "az2");
@@ -221,6 +222,11 @@ describe("tenants with equal addresses, of which t2 has failed", () => {
     await page.getByRole("combobox").fill("t3-az1-vm1");
     await page.keyboard.press("Enter");
     await page.waitForURL(/t3-az1-vm1/);
+    // The names of many routers start with that of this VM.
+    await page.getByRole("combobox").fill("vpc");
+    await page.keyboard.press("Enter");
+    await page.waitForURL((url) => !url.hash.includes("t3-az1-vm1"));
+    expect(new URL(page.url()).hash).toBe("#/zone/az2");
     await search(page, "idle");
     expect(await readNotes(page)).toContain("omits 5 VM ports");
     expect(parseJsonOutput(await (await monitor.request("/api/v1/vms?name=idle10")).text())).toMatchObject({

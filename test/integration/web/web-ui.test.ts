@@ -179,7 +179,7 @@ test("shows which routers can reach a prefix and which rule rejects the route", 
 });
 
 test("the overview counts the verdicts for each pair of zones", async () => {
-  const matrix = (await openView()).getByRole("table", { name: "Paths between zones" });
+  const matrix = (await openView()).getByRole("table", { name: "Paths by zone" });
   const getCell = (from: string, to: string) =>
     matrix.getByRole("row", { name: from }).last().locator(`[data-title="To ${to}"]`).textContent();
   expect(await getCell("ams1", "fra1")).toBe("7 reachable");

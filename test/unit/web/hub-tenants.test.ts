@@ -32,6 +32,8 @@ test("each tenant has its own ports, paths and findings", async () => {
     codes: [],
   });
   expect(describe("ts1/blue")).toMatchObject({ state: "failed", ports: ["ts1-r1-2"], codes: ["IC0412"] });
+  const drawn = index.getSharedPorts("ts1/red");
+  expect(drawn.map(({ transit }) => index.getPortsState(transit, drawn))).toEqual(["healthy"]);
 });
 
 test("a router's page has neither the paths, the routes nor the ports of a tenant that it is not meant to reach", async () => {
