@@ -2,6 +2,7 @@ import { Command } from "commander";
 import type { PathGroup } from "#analysis/paths/paths";
 import { isLocalPath, listEndZones } from "#analysis/paths/paths";
 import { sortPathSets, summarizeReachability } from "#analysis/paths/summary";
+import { summarizeTenantReach } from "#analysis/paths/tenant-reach";
 import { deliversAny } from "#analysis/paths/total-loss";
 import { analyzeReachability } from "#analysis/reachability/index";
 import { listObservedTunnels } from "#analysis/trace/index";
@@ -13,9 +14,14 @@ import { selectPalette } from "#commands/shared/colors";
 import { zoneOption } from "#commands/shared/names";
 import { EXIT_STATUS, printJson, printVerdict, runSubcommand } from "#commands/shared/output";
 import { requireKnownNames } from "#core/util/known-names";
+import { findRoutingDomain } from "#deployment/domains/routing-domains";
+import type { Tenant } from "#deployment/domains/tenants";
+import { findTenant } from "#deployment/domains/tenants";
 import { areAllTested } from "#deployment/gateways/tunnel-observations";
 import { createNameAnnotator } from "#deployment/names/neutron-names";
+import { listSelectedMembers } from "#deployment/scope/select-domains";
 import { getTenantSelection } from "#deployment/scope/selected-tenants";
+import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isPeer, listPeerZones, listUnavailableDatabases } from "#deployment/state/deployment-state";
 import type { ListedPaths, ReachabilityReport } from "./format.ts";
 import { formatReachability } from "./format.ts";
@@ -23,6 +29,7 @@ import { formatReachability } from "./format.ts";
 interface ReachabilityOptions extends DeploymentOptions {
   readonly zone?: readonly string[];
   readonly includeLocal?: boolean;
+  readonly byTenant?: boolean;
   readonly verbose?: boolean;
   readonly json?: boolean;
 }
@@ -32,6 +39,7 @@ export function reachabilityCommand(): Command {
     .addOption(zoneOption("Only paths that start or end in these zones"))
     .option("--include-local", "Include the paths between the routers of one zone (default)")
     .option("--no-include-local", "List only the paths between zones")
+    .option("--by-tenant", "Print one row for each tenant: whom it reaches, and who reaches it")
     .option("-v, --verbose", "List the reachable paths, and the causes of all others")
     .option("--json", "Print JSON");
   return addDeploymentOptions(addScopeOptions(command)).action((options: ReachabilityOptions) =>
@@ -64,6 +72,9 @@ async function runReachability(options: ReachabilityOptions): Promise<number> {
     peers: listPeerZones(deployment),
     localPaths: includesLocal ? "included" : groups.length < selected.length ? "omitted" : "none",
     oneWay: listPaths(groups.filter(({ isOneWay }) => isOneWay)),
+    ...(options.byTenant === true && {
+      tenants: summarizeTenantReach(deployment, groups, (tenant) => isTenantSelected(deployment, tenant)),
+    }),
     ...(options.verbose === true && { working: listPaths(groups.filter(deliversAny)) }),
   };
   const areTunnelsTested = areAllTested(listObservedTunnels(deployment));
@@ -72,6 +83,16 @@ async function runReachability(options: ReachabilityOptions): Promise<number> {
   else printVerdict(formatReachability(report, format, await selectPalette(process.stdout, process.env)));
   const status = { broken: EXIT_STATUS.findings, unknown: EXIT_STATUS.unknown, healthy: EXIT_STATUS.ok };
   return reportUnreadableDatabases("reachability", deployment.dumps, status[verdict]);
+}
+
+/** The paths of a tenant that is not named are incomplete, so it gets no row. */
+function isTenantSelected(deployment: DeploymentState, tenant: Tenant): boolean {
+  const { scope } = deployment;
+  if (scope === null) return true;
+  return listSelectedMembers(deployment, scope.selector).some((member) => {
+    const own = findTenant(deployment, member);
+    return own === null ? findRoutingDomain(deployment, member) === tenant.domain : own === tenant;
+  });
 }
 
 function listPaths(groups: readonly PathGroup[]): ListedPaths[] {

@@ -3,6 +3,7 @@ import type { PathGroup, PathVerdict } from "#analysis/paths/paths";
 import { PATH_VERDICTS } from "#analysis/paths/paths";
 import type { CausePaths, PathCounts, ReachabilitySummary, ZonePairPaths } from "#analysis/paths/summary";
 import { countAllPaths } from "#analysis/paths/summary";
+import type { TenantReach } from "#analysis/paths/tenant-reach";
 import { formatVerdict, VERDICT_ORDER } from "#analysis/topology/path-verdicts";
 import { describePeers, NO_PATHS_REASON, nameVerdict } from "#commands/icctl/format/coverage";
 import { UNDERLAY_NOTE } from "#commands/icctl/format/gateways";
@@ -18,6 +19,7 @@ import { groupByKeys } from "#core/util/group-by";
 import { toPrintable } from "#core/util/printable";
 import { summarizeNames } from "#core/util/summarize-names";
 import type { UnavailableDatabase } from "#deployment/state/deployment-state";
+import { formatTenantTable } from "./tenant-table.ts";
 
 /** A set of paths with its verdict. */
 export type ListedPaths = Pick<PathGroup, "verdict" | "sources" | "destinations">;
@@ -31,6 +33,8 @@ export interface ReachabilityReport extends ReachabilitySummary {
   readonly localPaths: "included" | "omitted" | "none";
   /** The paths on which requests arrive, but get no reply. */
   readonly oneWay: readonly ListedPaths[];
+  /** With `--by-tenant`, one row for each selected tenant. */
+  readonly tenants?: readonly TenantReach[];
   /** With `--verbose`, the paths on which any traffic works. */
   readonly working?: readonly ListedPaths[];
 }
@@ -54,7 +58,7 @@ export function formatReachability(
   options: FormatOptions,
   palette: TerminalPalette,
 ): string {
-  const { verdict, counts, zonePairs, causes } = report;
+  const { verdict, counts, causes } = report;
   const style = { healthy: palette.healthy, broken: palette.failed, unknown: palette.warning }[verdict];
   const relevant = causes.filter(
     (cause) => options.verbose === true || cause.verdict === "broken" || cause.verdict === "unknown",
@@ -73,7 +77,7 @@ export function formatReachability(
       ...(report.localPaths === "omitted" ? [palette.wrap(LOCAL_PATHS_NOTE)] : []),
       ...formatUnreadDatabases(report, palette),
     ],
-    zonePairs.length === 0 ? [] : [formatZoneTable(report, palette).trimEnd()],
+    formatTable(report, palette),
     formatOneWayPaths(report, options, palette),
     ...truncateCauses(relevant, options, (cause) => formatCauseLines(cause, options, palette)),
     ...formatWorkingPaths(report, options, palette),
@@ -107,6 +111,12 @@ function formatUnreadDatabases({ unavailable }: ReachabilityReport, palette: Ter
   ];
   if (names.length === 0) return [];
   return [palette.wrap(toPrintable(`Paths may be missing: cannot read ${names.join(" or ")}.`))];
+}
+
+function formatTable(report: ReachabilityReport, palette: TerminalPalette): string[] {
+  const { tenants, zonePairs } = report;
+  if ((tenants ?? zonePairs).length === 0) return [];
+  return [(tenants ? formatTenantTable(tenants, palette) : formatZoneTable(report, palette)).trimEnd()];
 }
 
 /** Has one row for each source zone, because a row or a cell for each pair is unreadable with many zones. */
