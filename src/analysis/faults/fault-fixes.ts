@@ -19,6 +19,7 @@ import {
 } from "#core/schema/keys/index";
 import type { LogicalRouterPort } from "#core/schema/nb";
 import type { Fix } from "#core/util/problem";
+import { findFormerSwitch } from "#deployment/domains/former-switches";
 import type { LoadedZone } from "#deployment/state/deployment-state";
 import { assignFirstGatewayFix } from "../fixes/automatic-fixes.ts";
 import {
@@ -33,7 +34,6 @@ import {
   removeOptionFix,
   uniqueNameOrUuid,
 } from "../fixes/fixes.ts";
-import { findFormerSwitch } from "../fixes/former-switches.ts";
 import {
   addGatewayFix,
   findEvidentGateway,

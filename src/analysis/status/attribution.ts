@@ -1,38 +1,46 @@
 /** Decides whether a finding is the fault of a zone or of a tenant, which has its own transit switches or routers. */
 
 import { isFaultOfKind } from "#core/model/diagnostics/faults";
+import type { Assertion } from "#core/model/transit/assertions";
 import { splitEnd } from "#core/model/transit/assertions";
 import { selectDistinct } from "#core/util/group-by";
+import { findAssertedRouters } from "#deployment/domains/asserted-routers";
+import { findIntendedSwitch } from "#deployment/domains/former-switches";
 import { listLinkedRouters, listNearestTransits } from "#deployment/domains/local-parts";
 import type { RouterMember, RoutingDomain, RoutingDomainMember } from "#deployment/domains/routing-domains";
 import { findRoutingDomain, hasTransit, listTransits } from "#deployment/domains/routing-domains";
 import { listRowDomains, listRowMembers } from "#deployment/domains/row-domains";
 import { hasTagRules, preferPrivate } from "#deployment/domains/shared-transits";
 import { findRowPortName, listRowTenantPorts } from "#deployment/domains/tenant-domains";
-import type { TenantShare } from "#deployment/domains/tenants";
+import type { Tenant, TenantShare } from "#deployment/domains/tenants";
 import {
+  findTenant,
   findTransitTenants,
   getTagShare,
   hasStatePerTransit,
   hasTenants,
   listDomainTenants,
+  listTenantShares,
 } from "#deployment/domains/tenants";
 import { listZoneTransitPorts } from "#deployment/ports/resolved-ports";
 import { isDomainTable } from "#deployment/scope/scoped-database";
 import { listSelectedMembers } from "#deployment/scope/select-domains";
+import type { TenantSelection } from "#deployment/scope/selected-tenants";
 import { getTenantSelection } from "#deployment/scope/selected-tenants";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { createCauseFinder } from "../doctor/causes.ts";
 import type { DoctorCheck, DoctorFinding } from "../doctor/index.ts";
-import { getFindingState } from "../doctor/index.ts";
+import { getCheck, getFindingState } from "../doctor/index.ts";
+import { getAssertionKind } from "../doctor/model/check.ts";
 import type { DoctorReport, InspectOptions } from "../doctor/run/run-checks.ts";
 import { runChecks } from "../doctor/run/run-checks.ts";
 import type { SkippedChecks } from "../doctor/run/skipped-checks.ts";
-import { findIntendedSwitch } from "../fixes/former-switches.ts";
 import type { PathGroup } from "../paths/paths.ts";
 import { countByVerdict } from "../paths/summary.ts";
 import { analyzeReachability, countAssertions, evaluateAssertions } from "../reachability/index.ts";
 import { listObservedFaults, listObservedTunnels } from "../trace/index.ts";
+import type { TenantBlame } from "./blamed-tenants.ts";
+import { blameTenants } from "./blamed-tenants.ts";
 import type { LostPort } from "./lost-ports.ts";
 import { findLostPort, isLocated, isWithdrawal, listDisconnectedPorts } from "./lost-ports.ts";
 
@@ -44,6 +52,7 @@ export interface AttributedFinding extends Pick<DoctorFinding, "zone" | "suspect
   readonly transits: readonly string[];
   /** The tenants of shared transits that the finding counts against. It does not count against the other tenants of their switch. */
   readonly tenants: readonly TenantShare[];
+  readonly blame: TenantBlame;
   /** The port whose loss the finding reports, or is an effect of. */
   readonly lostPort: LostPort | undefined;
   /** The router that the finding counts against, as ZONE/ROUTER, if it concerns none of the router's remaining switches. */
@@ -79,7 +88,10 @@ export function attributeFindings(
       isOwnShared || isCauseShared
         ? undefined
         : (findLostPort(deployment, finding) ?? findLostPort(deployment, root));
-    const transits = listFindingTransits(deployment, finding, lostPort);
+    const blame = blameTenants(deployment, finding);
+    const transits = listFindingTransits(deployment, finding, lostPort).filter(
+      (name) => !blame.providers.some(({ privateTransits }) => privateTransits.includes(name)),
+    );
     const { zone, suspectZones } = isCauseShared && !isOwnShared ? root : finding;
     const domains = listFindingDomains(deployment, finding);
     const dependents = listDependents(deployment, finding);
@@ -90,7 +102,8 @@ export function attributeFindings(
       finding,
       domains,
       transits,
-      tenants: transits.flatMap((transit) => listFindingTenants(deployment, finding, transit, lostPort)),
+      tenants: transits.flatMap((transit) => listFindingTenants(deployment, finding, transit, blame)),
+      blame,
       lostPort,
       detachedRouter: nameDetachedRouter(deployment, finding, transits, lostPort),
       isTenantFault: hasSeveralTenants && !isOwnShared && !isCauseShared,
@@ -176,10 +189,19 @@ function listFindingTransits(
   ]);
   if (lostPort?.hasOtherTransits || (grade !== undefined && named.size > 0)) return [...named];
   const implied = members.flatMap((member) => {
-    const near = member.kind === "router" ? listNearestTransits(deployment, member) : [];
+    const near = member.kind === "router" ? listOwnTransits(deployment, member) : [];
     return near.some((name) => named.has(name)) ? [] : preferPrivate(deployment, near);
   });
   return [...new Set([...named, ...implied])];
+}
+
+/** Lists the nearest transits of a router. If it has lost them all, lists those of its tenant. */
+function listOwnTransits(deployment: DeploymentState, router: RouterMember): readonly string[] {
+  const near = listNearestTransits(deployment, router);
+  const tenant = near.length > 0 ? null : findTenant(deployment, router);
+  if (tenant === null) return near;
+  const lost = tenant.ports.filter(({ isLost }) => isLost).map(({ transit }) => transit);
+  return lost.length > 0 ? lost : tenant.privateTransits;
 }
 
 /**
@@ -208,17 +230,13 @@ function listFindingTenants(
   deployment: DeploymentState,
   { rows }: DoctorFinding,
   transit: string,
-  lostPort: LostPort | undefined,
+  { culprits, victims }: TenantBlame,
 ): TenantShare[] {
   if (findTransitTenants(deployment, transit) === null) return [];
-  const byTag = hasTagRules(deployment, transit);
-  if (lostPort?.transit === transit) return byTag ? [getTagShare(transit, lostPort.tag)] : [];
-  const ports = rows
-    .flatMap((row) => listRowTenantPorts(deployment, row))
-    .filter((port) => port.transit === transit);
+  const ports = [...culprits, ...victims].filter((port) => port.transit === transit);
   // A port that has lost its router port has lost its tag too.
-  if (byTag && ports.length === 0 && rows.some((row) => findRowPortName(deployment, row) !== undefined))
-    return [getTagShare(transit, null)];
+  const isOfPort = rows.some((row) => findRowPortName(deployment, row) !== undefined);
+  if (ports.length === 0 && isOfPort && hasTagRules(deployment, transit)) return [getTagShare(transit, null)];
   return selectDistinct(ports, ({ tenantName }) => tenantName).map(({ tenantName, tag }) => ({
     transit,
     tenantName,
@@ -248,7 +266,30 @@ function createSelectionTest(deployment: DeploymentState): (transit: string) => 
       ...left.flatMap(({ transit }) => transit ?? []),
     ];
   });
-  return (transit) => selected.includes(transit);
+  const selection = getTenantSelection(deployment);
+  const shared = [...(selection?.named ?? [])].flatMap(({ ports }) => ports.map(({ transit }) => transit));
+  const own = [...(selection?.named ?? [])].flatMap((tenant) =>
+    hasStatePerTransit(deployment, tenant) ? [] : tenant.privateTransits,
+  );
+  // The state of a tenant on a shared transit can be that of its private transit.
+  const named = [...new Set([...selected, ...shared])]
+    .flatMap((transit) => listTenantShares(deployment, transit))
+    .flatMap((share) => (selection?.excludesTenant(share) ? [] : share.tenantName));
+  const all = new Set([...selected, ...shared, ...own, ...named]);
+  return (transit) => all.has(transit);
+}
+
+/**
+ * Checks whether a finding of a selected transit concerns the named tenants. A finding of a tenant that they are meant
+ * to reach does, unless it is about that tenant's paths to others.
+ */
+function concernsNamedTenants(selection: TenantSelection, { finding, blame }: AttributedFinding): boolean {
+  const ports = [...blame.culprits, ...blame.victims];
+  const isNamed = (tenant: Tenant) => selection.named.has(tenant);
+  if (ports.length === 0 || ports.some(({ tenant }) => isNamed(tenant)) || blame.providers.some(isNamed))
+    return true;
+  const isOfPaths = finding.paths !== undefined || getAssertionKind(getCheck(finding.code)) !== undefined;
+  return !isOfPaths && !ports.some(selection.excludesTenant);
 }
 
 function hasSeparateStates(deployment: DeploymentState, domain: RoutingDomain): boolean {
@@ -299,7 +340,7 @@ export function omitOtherTenants(
   const tests = [deployment, ...(baseline ? [baseline] : [])].map(createSelectionTest);
   const isSelected = (transit: string) => tests.some((test) => test(transit));
   const selection = getTenantSelection(deployment);
-  const isOfSelectedTag = (transit: string, tenants: readonly TenantShare[]) => {
+  const isOfSelectedTenant = (transit: string, tenants: readonly TenantShare[]) => {
     const own = tenants.filter((tenant) => tenant.transit === transit);
     return own.length === 0 || own.some((tenant) => !selection?.excludesTenant(tenant));
   };
@@ -312,19 +353,18 @@ export function omitOtherTenants(
   const isShown = (own: AttributedFinding) =>
     (!own.isTenantFault && !isLocated(own.lostPort)) ||
     ((own.transits.length === 0 || own.detachedRouter !== undefined) && mayBeSelected(own)) ||
-    own.transits.some((name) => isSelected(name) && isOfSelectedTag(name, own.tenants));
+    (own.transits.some((name) => isSelected(name) && isOfSelectedTenant(name, own.tenants)) &&
+      (selection === null || concernsNamedTenants(selection, own)));
   const attributed = attributeFindings(deployment, report.findings);
   const findings = attributed.filter(isShown).map(({ finding }) => finding);
   const gaps = attributed
     .filter((finding) => !isShown(finding))
     .flatMap((finding) => listUnknownTagGaps(deployment, finding));
-  const isOfOtherTenant = (end: string) =>
-    selection?.excludesRouter(splitEnd(end).zone, splitEnd(end).router);
   const own =
     report.assertions &&
     evaluateAssertions(deployment).filter(
-      ({ transitSwitch, assertion: { from, to } }) =>
-        isSelected(transitSwitch.name) && ![from, to].every(isOfOtherTenant),
+      ({ transitSwitch, assertion }) =>
+        isSelected(transitSwitch.name) && isSelectedAssertion(deployment, assertion),
     );
   return {
     ...report,
@@ -338,6 +378,21 @@ export function omitOtherTenants(
           (tenant === undefined || !selection?.excludesTenant({ transit, tenantName: tenant }))),
     ),
   };
+}
+
+/** Checks whether an assertion names a selected tenant. One whose routers are all unknown may name any tenant. */
+export function isSelectedAssertion(
+  deployment: DeploymentState,
+  { from, to }: Pick<Assertion, "from" | "to">,
+): boolean {
+  const selection = getTenantSelection(deployment);
+  if (selection === null) return true;
+  const tenants = [from, to].flatMap((end) =>
+    findAssertedRouters(deployment, end).flatMap(
+      ({ _uuid: uuid }) => findTenant(deployment, { kind: "router", zone: splitEnd(end).zone, uuid }) ?? [],
+    ),
+  );
+  return tenants.length === 0 || tenants.some((tenant) => selection.named.has(tenant));
 }
 
 /**
@@ -363,7 +418,7 @@ function listUnknownTagGaps(
   });
 }
 
-/** Omits the transit datapaths and the tenants by tag that `--switch` and `--router` do not select. */
+/** Omits the transit datapaths and the tenants that `--switch` and `--router` do not select. */
 export function selectTransitStatuses<T extends { readonly name: string; readonly transit?: string }>(
   deployment: DeploymentState,
   statuses: readonly T[],
@@ -377,7 +432,7 @@ export function selectTransitStatuses<T extends { readonly name: string; readonl
   );
 }
 
-/** Lists the paths of a state, except those of the tenants by tag that its scope excludes. */
+/** Lists the paths of a state, except those of the tenants that its scope excludes. */
 export function listSelectedPaths(deployment: DeploymentState): readonly PathGroup[] {
   const selection = getTenantSelection(deployment);
   return analyzeReachability(deployment).groups.filter((paths) => !selection?.excludesPaths(paths));

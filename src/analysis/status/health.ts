@@ -107,7 +107,7 @@ export interface IcStatus extends Health {
 export interface DeploymentStatus {
   readonly zones: readonly ZoneStatus[];
   readonly ic: IcStatus;
-  /** All transit switches and transit routers. A switch is followed by the tenants that route tags define on it. */
+  /** All transit switches and transit routers. A switch is followed by its tenants, unless private transits name them. */
   readonly transits: readonly TenantStatus[];
   /** The routers that have a fault of their own, and no connection to the transit switch that the fault concerns. */
   readonly detachedRouters: readonly TenantStatus[];
@@ -145,7 +145,7 @@ export interface StatusReport extends DeploymentStatus {
   readonly state: HealthState | "affected";
 }
 
-/** @internal Lists the transit datapaths, tenants by tag and detached routers that have a fault of their own, worst first. */
+/** @internal Lists the transit datapaths, tenants of shared transits and detached routers that have a fault of their own, worst first. */
 export function listTenantFaults({ transits, detachedRouters }: DeploymentStatus): TenantStatus[] {
   const own = [...transits, ...detachedRouters].filter(({ cause }) => cause === "tenant");
   return HEALTH_STATES.flatMap((state) => own.filter((fault) => fault.state === state));

@@ -6,17 +6,16 @@ import { listAttachedTransitSwitches } from "#core/model/index";
 import { findPeerRouterPort } from "#core/model/workloads/switch-ports";
 import { WITHDRAWN_KEY } from "#core/schema/keys/index";
 import type { LogicalRouterPort } from "#core/schema/nb";
-import { listNearestTransits } from "#deployment/domains/local-parts";
-import { findTenantTag } from "#deployment/domains/route-tags";
-import type { RouterMember } from "#deployment/domains/routing-domains";
-import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
-import type { DoctorFinding } from "../doctor/index.ts";
 import {
   findFormerSwitch,
   isDisconnectedGatewayPort,
   listBindingsInSubnet,
   listDisconnectedGatewayPorts,
-} from "../fixes/former-switches.ts";
+} from "#deployment/domains/former-switches";
+import { listNearestTransits } from "#deployment/domains/local-parts";
+import type { RouterMember } from "#deployment/domains/routing-domains";
+import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
+import type { DoctorFinding } from "../doctor/index.ts";
 
 /** A router port that is disconnected or withdrawn from a transit switch. */
 export interface LostPort {
@@ -25,7 +24,6 @@ export interface LostPort {
   readonly transit: string | undefined;
   /** The existing switches that the port may have left, if `transit` is unknown. */
   readonly candidates: readonly string[];
-  readonly tag: string | null;
   /** Whether the router is still attached to a transit switch or transit router. */
   readonly hasOtherTransits: boolean;
 }
@@ -86,7 +84,7 @@ function describeLostPort(
   // Tenants can share subnets. Only the router's other switches make it necessary to choose by subnet.
   const bySubnet = hasOtherTransits && candidates.length === 1 ? candidates[0] : undefined;
   const transit = candidates.length === 0 ? undefined : (findFormerSwitch(view, port) ?? bySubnet);
-  return { router, transit, candidates, tag: findTenantTag(port), hasOtherTransits };
+  return { router, transit, candidates, hasOtherTransits };
 }
 
 /** Lists the former switch of a port, or else the switches that use its subnet, preferably not the router's own. */

@@ -68,7 +68,7 @@ export function describeStage(deployment: DeploymentState, zone: ZoneState, stag
   }
 }
 
-/** Lists the learned and manual routes of a zone, except those of the tenants by tag that the scope excludes. */
+/** Lists the learned and manual routes of a zone, except those of the tenants that the scope excludes. */
 function listSelectedStaticRoutes(deployment: DeploymentState, zone: ZoneState): LogicalRouterStaticRoute[] {
   if (!isLoaded(zone)) return [];
   const routes = [...zone.view.nb.Logical_Router_Static_Route];

@@ -8,8 +8,14 @@ import type { RoutingDomain } from "#deployment/domains/routing-domains";
 import { hasTransit, listRoutingDomains } from "#deployment/domains/routing-domains";
 import type { SharedPort } from "#deployment/domains/shared-transits";
 import { findSharedTransit } from "#deployment/domains/shared-transits";
+import { isProviderOf, listPartnerTenants } from "#deployment/domains/tenant-intent";
 import type { TenantShare } from "#deployment/domains/tenants";
-import { getTagShare, listTenantPorts, listTenantShares } from "#deployment/domains/tenants";
+import {
+  getTagShare,
+  listDomainTenants,
+  listTenantPorts,
+  listTenantShares,
+} from "#deployment/domains/tenants";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { DoctorReport } from "../doctor/index.ts";
 import { getFindingState } from "../doctor/index.ts";
@@ -29,7 +35,7 @@ interface SharedStatus {
 }
 
 /**
- * Derives the status of each transit datapath, tenant by tag and detached router.
+ * Derives the status of each transit datapath, tenant of a shared transit and detached router.
  *
  * @param gaps the skipped checks, by the name of the tenant against which they count
  */
@@ -47,6 +53,9 @@ export function deriveTenantStatuses(
   const byDependent = groupByKeys(attributed, ({ dependents }) => dependents);
   const faultyShares = attributed.flatMap((finding) => finding.tenants);
   const tenants = listRoutingDomains(deployment).flatMap((domain) => {
+    // The findings of a router that stays in a tenant count against that tenant.
+    if (!hasTransit(domain) && listDomainTenants(deployment, domain).some((own) => own.domain !== domain))
+      return [];
     const domainStatus = { zones, ic, used: listUsedZones(domain) };
     return listDomainStates(domain).flatMap(({ kind, name }): TenantStatus[] => {
       const shared = { ...domainStatus, outages: byDependent.get(name) ?? [] };
@@ -86,9 +95,17 @@ export function listUsedZones({ routers, switches, unreadZones }: RoutingDomain)
   return [...new Set([...[...routers, ...switches].map(({ zone }) => zone), ...unreadZones])];
 }
 
-/** @internal Lists the zones on which the state of a tenant of a shared transit depends. An unread port may be its own. */
+/** @internal Lists the zones on which the state of a tenant of a shared transit depends. */
 export function listShareZones(deployment: DeploymentState, share: Omit<TenantShare, "tag">): string[] {
-  const ports = [...listTenantPorts(deployment, share), ...listUnknownPorts(deployment)(share.transit)];
+  const own = listTenantPorts(deployment, share);
+  const needed = [...new Set(own.map(({ tenant }) => tenant))].flatMap((tenant) =>
+    listPartnerTenants(deployment, tenant).filter(
+      (other) => other !== tenant && !isProviderOf(deployment, tenant, other),
+    ),
+  );
+  // An unread port may be the tenant's own.
+  const unknown = listUnknownPorts(deployment)(share.transit);
+  const ports = [...own, ...needed.flatMap((tenant) => tenant.ports), ...unknown];
   return [...new Set(ports.map(({ zone }) => zone))];
 }
 

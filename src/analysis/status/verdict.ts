@@ -288,10 +288,9 @@ function describeTenantFaults(status: DeploymentStatus): Clause[] {
 
 /** Returns clauses such as "ts1 is healthy". */
 function describeSelectedTenants(tenants: readonly TenantStatus[]): Clause[] {
-  // Omit a switch on which route tags define tenants, because the states of these tenants include the faults
-  // of the switch.
+  // Omit a shared transit, because the states of its tenants include its faults.
   const divided = new Set(tenants.map(({ transit }) => transit));
-  const shown = tenants.filter(({ kind, name }) => kind !== "transit-switch" || !divided.has(name));
+  const shown = tenants.filter(({ name }) => !divided.has(name));
   return HEALTH_STATES.flatMap((state) => {
     const own = shown.filter((tenant) => tenant.state === state);
     if (own.length === 0) return [];

@@ -16,6 +16,7 @@ import { getOrCreate } from "#core/util/maps";
 import { findZoneByUuid } from "../ports/resolved-ports.ts";
 import type { DeploymentState } from "../state/deployment-state.ts";
 import { isLoaded } from "../state/deployment-state.ts";
+import { groupLostLinks } from "./lost-links.ts";
 import { findTenantTag, listAllowedTags } from "./route-tags.ts";
 import { divideRoutingDomains } from "./routing-domains.ts";
 
@@ -33,6 +34,8 @@ export interface SharedPort {
   readonly tag: string | null;
   /** The manifest that has created or adopted the port; undefined if there is none, or the zone was not read. */
   readonly owner: string | undefined;
+  /** Set if only the router port remains. `name` is then the name of the router port. */
+  readonly isLost?: true;
 }
 
 /** A transit switch or transit router that several tenants may use. */
@@ -67,7 +70,7 @@ const getCache = memoizeByIdentity((_: DeploymentState) => new Map<string, Share
 /** Returns a shared transit, or null if the named transit switch or transit router is private. The result is cached. */
 export function findSharedTransit(deployment: DeploymentState, name: string): SharedTransit | null {
   return getOrCreate(getCache(deployment), name, () => {
-    const onSwitch = listSwitchPorts(deployment, name);
+    const onSwitch = [...listSwitchPorts(deployment, name), ...listLostPorts(deployment, name)];
     const hasTagRules = onSwitch.some(({ routerPort }) => listAllowedTags(routerPort) !== null);
     if (!hasTagRules && !isHub(deployment, name)) return null;
     const ports = [...listUnreadPorts(deployment, name), ...onSwitch, ...listRouterLinks(deployment, name)];
@@ -120,6 +123,19 @@ function listSwitchPorts({ loadedZones }: DeploymentState, transit: string): Sha
         return { transit, name: port.name, zone, router, routerPort, tag, owner };
       }),
   );
+}
+
+function listLostPorts(deployment: DeploymentState, transit: string): SharedPort[] {
+  return (groupLostLinks(deployment).get(transit) ?? []).map(({ router, routerPort, owner }) => ({
+    transit,
+    name: routerPort.name,
+    zone: router.zone,
+    router: router.uuid,
+    routerPort,
+    tag: findTenantTag(routerPort),
+    owner,
+    isLost: true,
+  }));
 }
 
 /** Lists the ports of the routers that are peers of a transit router. */

@@ -4,15 +4,16 @@
  */
 
 import type { RowRef } from "#core/model/index";
-import { memoizeByIdentity, routerRef } from "#core/model/index";
+import { findIcRoutesOnSwitch, memoizeByIdentity, routerRef } from "#core/model/index";
 import { findAdvertisingPort } from "#core/model/routing/next-hops";
 import type { Route } from "#core/schema/ic-sb";
 import { groupByKeys } from "#core/util/group-by";
 import { getOrCreate } from "#core/util/maps";
 import { compareNatural } from "#core/util/natural-order";
+import { findZoneByUuid } from "../ports/resolved-ports.ts";
 import type { DeploymentState } from "../state/deployment-state.ts";
 import type { RoutingDomain, RoutingDomainMember } from "./routing-domains.ts";
-import { compareDatapaths, findRoutingDomain, listTransits } from "./routing-domains.ts";
+import { compareDatapaths, findRoutingDomain, hasTransit } from "./routing-domains.ts";
 import { listRowDomains, listRowMembers } from "./row-domains.ts";
 import { divideAtSharedTransits } from "./shared-transits.ts";
 import { listPartnerTenants } from "./tenant-intent.ts";
@@ -29,10 +30,11 @@ const getCache = memoizeByIdentity((_: DeploymentState) => ({
 
 /** Lists the ports of a domain's routers on shared transits. */
 export function listDomainTenantPorts(deployment: DeploymentState, domain: RoutingDomain): TenantPort[] {
-  return listTransits(domain).flatMap((name) => {
-    const ports = findTransitTenants(deployment, name)?.portsByRouter;
-    return ports === undefined ? [] : domain.routers.flatMap(({ uuid }) => ports.get(uuid) ?? []);
-  });
+  return domain.routers.flatMap(({ zone, uuid }) =>
+    (findTenant(deployment, { kind: "router", zone, uuid })?.ports ?? []).filter(
+      ({ router }) => router === uuid,
+    ),
+  );
 }
 
 /**
@@ -54,8 +56,9 @@ export function findTenantDomain(
   deployment: DeploymentState,
   member: RoutingDomainMember,
 ): RoutingDomain | null {
-  const tenant = findTenant(deployment, member);
-  return tenant === null ? findRoutingDomain(deployment, member) : getTenantDomain(deployment, tenant);
+  const [domain, tenant] = [findRoutingDomain(deployment, member), findTenant(deployment, member)];
+  // A router without a transit exchanges no routes, even if it stays in a tenant.
+  return domain && tenant && hasTransit(domain) ? getTenantDomain(deployment, tenant) : domain;
 }
 
 /**
@@ -90,14 +93,14 @@ export function uniteTenants(deployment: DeploymentState, tenants: readonly Tena
     const unite = <T>(select: (part: RoutingDomain) => readonly T[]) => parts.flatMap(select);
     const sortNames = (names: readonly string[]) => [...new Set(names)].sort(compareNatural);
     const byTransit = groupByKeys(ports, ({ transit }) => [transit]);
-    // A port whose router is unknown belongs to no part.
+    // A port whose router is unknown belongs to no part, and no part lists the switch of a lost port.
     const unplaced = ports.filter(({ router }) => router === undefined);
     return {
       routers: unite((part) => part.routers).sort(compareDatapaths),
       switches: unite((part) => part.switches).sort(compareDatapaths),
       transitSwitches: sortNames([
         ...unite((part) => part.transitSwitches),
-        ...unplaced.map(({ transit }) => transit),
+        ...[...unplaced, ...ports.filter(({ isLost }) => isLost)].map(({ transit }) => transit),
       ]),
       transitRouters: sortNames(unite((part) => part.transitRouters)),
       unreadZones: sortNames([...unite((part) => part.unreadZones), ...unplaced.map(({ zone }) => zone)]),
@@ -169,4 +172,36 @@ export function findRowPortName({ ic }: DeploymentState, { table, uuid, name }: 
 export function listRouterTenants(deployment: DeploymentState, zone: string, name: string): TenantPort[] {
   const routers = deployment.loadedZones.get(zone)?.view.nb.Logical_Router.index("name").find(name) ?? [];
   return routers.flatMap((router) => listRowTenantPorts(deployment, routerRef(router)));
+}
+
+/** A network at an end of a path. */
+export interface TenantNetwork {
+  readonly zone: string;
+  /** The name of the router; null if it is unknown. */
+  readonly router: string | null;
+  readonly prefix: string;
+}
+
+/**
+ * Lists the tenants with a shared transit that have some networks. A network without a router belongs to the tenants
+ * that advertise it on `transits`.
+ */
+export function listNetworkTenants(
+  deployment: DeploymentState,
+  networks: readonly TenantNetwork[],
+  transits: readonly string[],
+): Tenant[] {
+  const tenants = networks.flatMap(({ zone, router, prefix }) => {
+    if (router !== null) {
+      const rows = deployment.loadedZones.get(zone)?.view.nb.Logical_Router.index("name").find(router) ?? [];
+      return rows.flatMap(({ _uuid: uuid }) => findTenant(deployment, { kind: "router", zone, uuid }) ?? []);
+    }
+    return transits.flatMap((transit) =>
+      findIcRoutesOnSwitch(deployment.ic, transit, prefix)
+        .filter((route) => findZoneByUuid(deployment, route.availability_zone)?.name === zone)
+        .map((route) => findAdvertisingPort(deployment.ic, route)?.logical_port ?? "")
+        .flatMap((name) => findTransitTenants(deployment, transit)?.ports.get(name)?.tenant ?? []),
+    );
+  });
+  return [...new Set(tenants)].filter(({ ports }) => ports.length > 0);
 }

@@ -97,16 +97,15 @@ function listPartnerPorts(deployment: DeploymentState, port: TenantPort): Tenant
   const transit = findTransitTenants(deployment, port.transit);
   if (transit === null) return [];
   const { services, byTag } = indexPorts(deployment)(transit);
-  const all = transit.ports.values();
   const candidates =
     port.routerPort === undefined
-      ? [...all]
+      ? transit.allPorts
       : [
           ...listAdmittedPorts(deployment, port),
           ...(listAllowedTags(port.routerPort) ?? []).flatMap((tag) => byTag.get(tag) ?? []),
         ];
   const partners = services.has(port)
-    ? [...transit.ports.values()]
+    ? transit.allPorts
     : [...services, ...candidates.filter((other) => admitEachOther(deployment, port, other))];
   const isIsolated = (other: TenantPort) => {
     const [a, b] = [toRouter(port), toRouter(other)];
@@ -116,9 +115,9 @@ function listPartnerPorts(deployment: DeploymentState, port: TenantPort): Tenant
 }
 
 const indexPorts = memoizeByIdentity((deployment: DeploymentState) =>
-  memoizeByIdentity(({ name, ports }: TransitTenants) => ({
-    services: new Set([...ports.values()].filter((port) => servesHub(deployment, toRouter(port), name))),
-    byTag: groupByKeys(ports.values(), ({ tag }) => [tag]),
+  memoizeByIdentity(({ name, allPorts }: TransitTenants) => ({
+    services: new Set(allPorts.filter((port) => servesHub(deployment, toRouter(port), name))),
+    byTag: groupByKeys(allPorts, ({ tag }) => [tag]),
   })),
 );
 
@@ -144,7 +143,13 @@ function admitEachOther(deployment: DeploymentState, a: TenantPort, b: TenantPor
 
 /** Checks whether a router is a service of a transit: the transit is a hub, and its manifest has attached the router. */
 export function servesHub(deployment: DeploymentState, router: RouterMember, transit: string): boolean {
-  return isHub(deployment, transit) && hasOwnerOfTransit(deployment, router, transit);
+  if (!isHub(deployment, transit)) return false;
+  const hub = findTransitTenants(deployment, transit);
+  const lost = hub?.portsByRouter.get(router.uuid)?.filter(({ isLost }) => isLost) ?? [];
+  return (
+    lost.some(({ owner }) => owner !== undefined && owner === hub?.owner) ||
+    hasOwnerOfTransit(deployment, router, transit)
+  );
 }
 
 /** Checks whether the manifest that owns a transit, shared or private, has attached a router. */
@@ -156,6 +161,25 @@ export function hasOwnerOfTransit(
   const owner = CREATOR_KEY.get(findTransitRow(deployment, transit));
   return owner !== undefined && listRouterOwners(deployment, router).includes(owner);
 }
+
+/**
+ * Checks whether a tenant provides a service to another, so that a broken path between them is only the other's outage.
+ * Without manifests, the provider is the one that is meant to reach more tenants.
+ */
+export function isProviderOf(deployment: DeploymentState, provider: Tenant, client: Tenant): boolean {
+  const isService = (tenant: Tenant, { ports }: Tenant) =>
+    listServedHubs(deployment)(tenant).some((hub) => ports.some(({ transit }) => transit === hub));
+  const [serves, isServed] = [isService(provider, client), isService(client, provider)];
+  if (serves || isServed) return !isServed;
+  const partners = listPartnerTenants(deployment, provider);
+  return partners.length > listPartnerTenants(deployment, client).length && partners.includes(client);
+}
+
+const listServedHubs = memoizeByIdentity((deployment: DeploymentState) =>
+  memoizeByIdentity(({ ports }: Tenant) =>
+    ports.flatMap((port) => (servesHub(deployment, toRouter(port), port.transit) ? port.transit : [])),
+  ),
+);
 
 /** Lists the manifests that have attached a router. The list is empty for a router of a zone that was not read. */
 export function listRouterOwners(deployment: DeploymentState, id: RouterMember): string[] {

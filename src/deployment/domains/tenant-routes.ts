@@ -62,7 +62,7 @@ export function admitsPrefixes(
 
 const getAdmissions = memoizeByIdentity((deployment: DeploymentState) =>
   memoizeByIdentity((transit: TransitTenants) => {
-    const ports = [...transit.ports.values()];
+    const ports = transit.allPorts;
     const resolve = memoizeByIdentity((port: TenantPort) => toFilteredPort(deployment, port));
     const byRouteTag = groupByKeys(ports, (port) => [resolve(port).tag]);
     const routesByPort = groupByKeys(deployment.ic.icSbIndexes.routeBySwitch.find(transit.name), (route) => [

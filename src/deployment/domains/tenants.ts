@@ -6,6 +6,8 @@
  * of the transit itself group nothing, because those manifests can list many tenants. Any other part is a tenant of
  * its own, and so is a routing domain without a shared transit.
  *
+ * A router stays in its tenant while the remaining rows show that it has lost its transit port (`lost-links.ts`).
+ *
  * A tenant names and selects. It never proves isolation, so no trace may be skipped because of it.
  */
 import { joinKey, memoizeByIdentity } from "#core/model/index";
@@ -17,6 +19,7 @@ import { getOrCreate } from "#core/util/maps";
 import { compareNatural } from "#core/util/natural-order";
 import type { DeploymentState } from "../state/deployment-state.ts";
 import { listNearestTransits } from "./local-parts.ts";
+import { groupLostLinks } from "./lost-links.ts";
 import type { RoutingDomain, RoutingDomainMember } from "./routing-domains.ts";
 import { findRoutingDomain, hasTransit, listRoutingDomains, listTransits } from "./routing-domains.ts";
 import type { SharedPort, SharedTransit } from "./shared-transits.ts";
@@ -24,13 +27,16 @@ import { divideAtSharedTransits, findSharedTransit } from "./shared-transits.ts"
 
 /** The routers, switches and private transits of one customer or project. */
 export interface Tenant {
-  /** The routing domain that contains the tenant. */
+  /** The routing domain that contains the tenant. If a lost port has divided it, this is the part with the switch. */
   readonly domain: RoutingDomain;
-  /** The tenant's parts of `domain`. Each part also lists the shared transits at which it ends. */
+  /**
+   * The tenant's parts of `domain`, and those that a lost port has separated from it. Each part also lists the shared
+   * transits at which it ends.
+   */
   readonly parts: readonly RoutingDomain[];
   /** The transit switches and transit routers that only this tenant uses, sorted by name. */
   readonly privateTransits: readonly string[];
-  /** The tenant's ports on shared transits. */
+  /** The tenant's ports on shared transits, including the lost ones. */
   readonly ports: readonly TenantPort[];
 }
 
@@ -57,8 +63,9 @@ export interface TenantPort extends SharedPort, TenantShare {
 
 /** The tenants of one shared transit. */
 export interface TransitTenants extends Omit<SharedTransit, "ports"> {
-  /** All router ports, by the name of the port on the transit. */
+  /** The connected router ports, by the name of the port on the transit. The other members include the lost ones. */
   readonly ports: ReadonlyMap<string, TenantPort>;
+  readonly allPorts: readonly TenantPort[];
   readonly portsByTenantName: ReadonlyMap<string, readonly TenantPort[]>;
   /** The keys are the UUIDs of the routers. */
   readonly portsByRouter: ReadonlyMap<string, readonly TenantPort[]>;
@@ -74,17 +81,37 @@ interface DomainTenants {
 const getCache = memoizeByIdentity((_: DeploymentState) => new Map<RoutingDomain, DomainTenants>());
 
 function getDomainTenants(deployment: DeploymentState, domain: RoutingDomain): DomainTenants {
-  return getOrCreate(getCache(deployment), domain, () => divideDomain(deployment, domain));
+  const [first = domain, ...separated] = getRejoinedDomains(deployment).get(domain) ?? [];
+  return getOrCreate(getCache(deployment), first, () => divideDomain(deployment, first, separated));
 }
+
+/**
+ * Groups the routing domains that lost ports have separated. Each group starts with the domain of a switch. A router
+ * that keeps another transit does not rejoin a private switch, because each of the two has a state of its own.
+ */
+const getRejoinedDomains = memoizeByIdentity((deployment: DeploymentState) => {
+  const pairs = [...groupLostLinks(deployment).values()].flat().flatMap(({ transit: name, router }) => {
+    const former = findRoutingDomain(deployment, { kind: "transit-switch", name });
+    const current = findRoutingDomain(deployment, router);
+    if (former === null || current === null) return [];
+    return hasTransit(current) && findSharedTransit(deployment, name) === null ? [] : [[former, current]];
+  });
+  const groups = groupLinked(pairs, (pair) => pair).map((group) => [...new Set(group.flat())]);
+  return new Map(groups.flatMap((group) => group.map((domain) => [domain, group] as const)));
+});
 
 /** Lists the tenants of all routing domains that have a transit and are in use. */
 export function listTenants(deployment: DeploymentState): Tenant[] {
-  return listRoutingDomains(deployment)
-    .filter((domain) => hasTransit(domain) && domain.routers.length + domain.switches.length > 0)
-    .flatMap((domain) => listDomainTenants(deployment, domain));
+  const domains = listRoutingDomains(deployment).filter(
+    (domain) =>
+      hasTransit(domain) &&
+      (domain.routers.length + domain.switches.length > 0 || getRejoinedDomains(deployment).has(domain)),
+  );
+  const divided = new Set(domains.map((domain) => getDomainTenants(deployment, domain)));
+  return [...divided].flatMap(({ tenants }) => tenants);
 }
 
-/** Lists the tenants of a whole routing domain. */
+/** Lists the tenants of a whole routing domain, and of the domains that lost ports have separated from it. */
 export function listDomainTenants(deployment: DeploymentState, domain: RoutingDomain): readonly Tenant[] {
   return getDomainTenants(deployment, domain).tenants;
 }
@@ -175,19 +202,38 @@ interface Piece {
   readonly ports: readonly SharedPort[];
 }
 
-function divideDomain(deployment: DeploymentState, domain: RoutingDomain): DomainTenants {
-  const shared = listTransits(domain).flatMap((name) => findSharedTransit(deployment, name) ?? []);
+function divideDomain(
+  deployment: DeploymentState,
+  domain: RoutingDomain,
+  separated: readonly RoutingDomain[],
+): DomainTenants {
+  const domains = [domain, ...separated];
+  const transits = domains.flatMap(listTransits);
+  const shared = transits.flatMap((name) => findSharedTransit(deployment, name) ?? []);
   if (shared.length === 0) {
-    const tenant = { domain, parts: [domain], privateTransits: listTransits(domain), ports: [] };
-    return { tenants: [tenant], byPart: new Map([[domain, tenant]]), byTransit: new Map() };
+    const tenant = { domain, parts: domains, privateTransits: transits, ports: [] };
+    return {
+      tenants: [tenant],
+      byPart: new Map(domains.map((part) => [part, tenant])),
+      byTransit: new Map(),
+    };
   }
+  const findPart = divideAtSharedTransits(deployment);
+  // A part belongs to the private switch that it has lost.
+  const listSeparatedParts = (part: RoutingDomain | null) =>
+    listTransits(part)
+      .flatMap((name) =>
+        findSharedTransit(deployment, name) ? [] : (groupLostLinks(deployment).get(name) ?? []),
+      )
+      .flatMap(({ router }) => findPart(router) ?? []);
   const listKeys = (piece: Piece) => [
-    piece,
+    piece.part ?? piece,
+    ...listSeparatedParts(piece.part),
     ...piece.ports.flatMap((port) =>
       port.tag === null ? (findGroupingOwner(deployment, port) ?? []) : joinKey(port.transit, port.tag),
     ),
   ];
-  const tenants = groupLinked(listPieces(deployment, domain, shared), listKeys).map((pieces) =>
+  const tenants = groupLinked(listPieces(deployment, domains, shared), listKeys).map((pieces) =>
     createTenant(deployment, domain, pieces),
   );
   const portsByName = new Map(
@@ -201,7 +247,8 @@ function divideDomain(deployment: DeploymentState, domain: RoutingDomain): Domai
       transit.name,
       {
         ...transit,
-        ports: new Map(ports.map((port) => [port.name, port])),
+        ports: new Map(ports.filter(({ isLost }) => !isLost).map((port) => [port.name, port])),
+        allPorts: ports,
         portsByTenantName: groupByKeys(ports, ({ tenantName }) => [tenantName]),
         portsByRouter: groupByKeys(ports, ({ router }) => (router === undefined ? [] : [router])),
       },
@@ -216,15 +263,15 @@ function divideDomain(deployment: DeploymentState, domain: RoutingDomain): Domai
 
 function listPieces(
   deployment: DeploymentState,
-  domain: RoutingDomain,
+  domains: readonly RoutingDomain[],
   shared: readonly SharedTransit[],
 ): Piece[] {
   const findPart = divideAtSharedTransits(deployment);
-  const members: RoutingDomainMember[] = [
+  const members = domains.flatMap((domain): RoutingDomainMember[] => [
     ...domain.routers.map(({ zone, uuid }) => ({ kind: "router", zone, uuid }) as const),
     ...domain.transitSwitches.map((name) => ({ kind: "transit-switch", name }) as const),
     ...domain.transitRouters.map((name) => ({ kind: "transit-router", name }) as const),
-  ];
+  ]);
   const portsByPart = groupByKeys(
     shared.flatMap(({ ports }) => ports),
     ({ zone, router: uuid }) => [uuid === undefined ? null : findPart({ kind: "router", zone, uuid })],

@@ -19,6 +19,11 @@ export function resolveTransitName(deployment: DeploymentState, text: string): s
   return expandTransitName(deployment, text)[0] ?? text;
 }
 
+/** Checks whether a value of `--switch` can be `ZONE/ROUTER`, which is the name of a tenant without a transit. */
+export function isRouterName(deployment: DeploymentState, text: string): boolean {
+  return expandTransitName(deployment, text).length > 1;
+}
+
 /** Lists the transit switches and transit routers that `[ZONE/]NAME` selects. They need not exist. */
 export function listNamedTransits(deployment: DeploymentState, text: string): RoutingDomainMember[] {
   return expandTransitName(deployment, text).flatMap((name): RoutingDomainMember[] => [

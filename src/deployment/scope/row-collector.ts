@@ -15,6 +15,7 @@ import type { DatabaseName, TableOf } from "#core/model/index";
 import { getDatapathNbUuid, hasGatewayChassis, listReservations, SCHEMAS } from "#core/model/index";
 import { isOnPortNetwork } from "#core/model/routing/next-hops";
 import { listStoredAssertions } from "#core/model/transit/assertions";
+import { isSharedTransit } from "#core/model/transit/shared-transits";
 import { parsePortGroupSetName } from "#core/model/workloads/generated-address-sets";
 import { listPortAddresses } from "#core/model/workloads/switch-ports";
 import { hostKeys } from "#core/net/port-addresses";
@@ -37,7 +38,8 @@ import type { DatapathBinding } from "#core/schema/sb";
 import { listLocalNames } from "#core/util/local-names";
 import { getOrCreate } from "#core/util/maps";
 import { listImpliedSwitchNames } from "../names/port-naming.ts";
-import { expandTransitName } from "../names/transit-names.ts";
+import { findTenantNameTransit } from "../names/tenant-names.ts";
+import { expandTransitName, isRouterName } from "../names/transit-names.ts";
 import type { DomainSelector } from "../state/deployment-scope.ts";
 import { DeploymentState } from "../state/deployment-state.ts";
 import type { ReadSet } from "../state/read-set.ts";
@@ -135,8 +137,11 @@ export class RowCollector {
     for (const { zone: name, table, uuid } of selector.rows ?? [])
       for (const zone of this.zones)
         if (zone.name === name) this.#addOwners(zone, table, uuid, { onlyNew: true });
-    for (const text of selector.switches ?? [])
-      for (const name of expandTransitName(deployment, text)) this.#addTransit(name);
+    for (const text of selector.switches ?? []) {
+      const transit = findTenantNameTransit(deployment, text);
+      for (const name of transit ? [transit] : expandTransitName(deployment, text)) this.#addTransit(name);
+      if (isRouterName(deployment, text)) this.#addNamedRouters(text);
+    }
     const { routers = [], endpoints = [] } = selector;
     for (const text of [...routers, ...endpoints]) this.#addNamedRouters(text);
     for (const text of endpoints) this.#addNamedPorts(text);
@@ -355,7 +360,8 @@ export class RowCollector {
       const { icNb, icSb } = this;
       if (this.#assertedEnds === null) this.assertedTransits.add(name);
       const datapaths = [...icSb.list("Datapath_Binding", "transit_switch", name)];
-      for (const row of icNb.list("Transit_Switch", "name", name)) {
+      const switches = icNb.list("Transit_Switch", "name", name);
+      for (const row of switches) {
         this.#selectWithReferences(icNb, "Transit_Switch", row);
         for (const port of icNb.follow("Transit_Switch_Port", row.ports))
           for (const portName of [port.name, port.peer]) this.#addPortName(portName);
@@ -379,8 +385,8 @@ export class RowCollector {
         if (icSb.select("Datapath_Binding", row)) this.#addTunnelKey(row.tunnel_key);
       const routes = icSb.list("Route", "transit_switch", name);
       for (const row of routes) icSb.select("Route", row);
-      // If route tags separate tenants, the routers of the others remain when one tenant has lost its port.
-      const isShared = routes.some((row) => ROUTE_TAG_KEY.has(row));
+      // On a shared switch, the routers of the others remain when one tenant has lost its port.
+      const isShared = switches.some(isSharedTransit) || routes.some((row) => ROUTE_TAG_KEY.has(row));
       for (const row of icSb.list("Port_Binding", "transit_switch", name)) {
         icSb.select("Port_Binding", row);
         this.#addPortName(row.logical_port);

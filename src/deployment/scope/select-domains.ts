@@ -14,7 +14,8 @@ import type { RoutingDomain, RoutingDomainMember } from "../domains/routing-doma
 import { findRoutingDomain, hasTransit, listRoutingDomains } from "../domains/routing-domains.ts";
 import { uniteTenants } from "../domains/tenant-domains.ts";
 import { findTenant } from "../domains/tenants.ts";
-import { expandTransitName, listNamedTransits } from "../names/transit-names.ts";
+import { findTenantNameTransit, listNamedMembers, listTenantNames } from "../names/tenant-names.ts";
+import { expandTransitName, isRouterName } from "../names/transit-names.ts";
 import type { DomainSelector } from "../state/deployment-scope.ts";
 import { DOMAIN_SELECTOR, uniteSelectors } from "../state/deployment-scope.ts";
 import type { DeploymentRows } from "../state/deployment-state.ts";
@@ -89,7 +90,7 @@ export function requireKnownDomains(deployment: DeploymentState, selector: Domai
 
 /**
  * Lists the domain members that a selector names. A name in `selector.switches` can stand for a transit
- * switch or a transit router, so both are listed, whether or not they exist.
+ * switch or a transit router, so both are listed, whether or not they exist. The name of a tenant stands for its routers.
  */
 export function listSelectedMembers(
   deployment: DeploymentState,
@@ -98,8 +99,8 @@ export function listSelectedMembers(
   const rows = RowCollector.search(deployment, {});
   const { switches = [], routers = [] } = selector;
   return [
-    ...switches.flatMap((text) => listNamedTransits(deployment, text)),
-    ...routers
+    ...switches.flatMap((text) => listNamedMembers(deployment, text)),
+    ...[...switches.filter((text) => isRouterName(deployment, text)), ...routers]
       .flatMap((text) => rows.findRouters(text))
       .map(([zone, { _uuid }]): RoutingDomainMember => ({ kind: "router", zone: zone.name, uuid: _uuid })),
   ];
@@ -265,6 +266,12 @@ function listUnknownNameErrors(deployment: DeploymentState, selector: DomainSele
 }
 
 function findUnknownSwitchError(deployment: DeploymentState, text: string, rows: RowCollector) {
+  const transit = findTenantNameTransit(deployment, text);
+  if (isRouterName(deployment, text) && rows.findRouters(text).length > 0) return null;
+  if (transit !== undefined)
+    return listNamedMembers(deployment, text).length > 0
+      ? null
+      : createUnknownNameError("tenant", text, [transit, ...listTenantNames(deployment, transit).sort()]);
   const { icSb, zones } = rows;
   const { icNb } = deployment.ic;
   const known = [...icNb.Transit_Switch, ...icNb.Transit_Router].map((row) => row.name);

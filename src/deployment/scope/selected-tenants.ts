@@ -8,10 +8,11 @@ import type { Route } from "#core/schema/ic-sb";
 import { getOrCreate } from "#core/util/maps";
 import type { DomainDatapath, RoutingDomain, RoutingDomainMember } from "../domains/routing-domains.ts";
 import { findRoutingDomain, listTransits } from "../domains/routing-domains.ts";
-import { includesTenant, uniteTenants } from "../domains/tenant-domains.ts";
+import type { TenantNetwork } from "../domains/tenant-domains.ts";
+import { includesTenant, listNetworkTenants, uniteTenants } from "../domains/tenant-domains.ts";
 import { listPartnerTenants } from "../domains/tenant-intent.ts";
-import type { TenantShare } from "../domains/tenants.ts";
-import { findRouteTenant, findTenant, findTransitTenants } from "../domains/tenants.ts";
+import type { Tenant, TenantShare } from "../domains/tenants.ts";
+import { findRouteTenant, findTenant, findTransitTenants, listDomainTenants } from "../domains/tenants.ts";
 import { resolveRegisteredPort } from "../ports/resolved-ports.ts";
 import type { DomainSelector } from "../state/deployment-scope.ts";
 import type { DeploymentState } from "../state/deployment-state.ts";
@@ -20,6 +21,8 @@ import { listSelectedMembers } from "./select-domains.ts";
 /** The tenants of the selected routers, and the tenants that they are meant to reach. */
 export interface TenantSelection {
   readonly domains: readonly RoutingDomain[];
+  /** The tenants that the selector names, without those that they are meant to reach. */
+  readonly named: ReadonlySet<Tenant>;
   excludesTenant(tenant: Omit<TenantShare, "tag">): boolean;
   /** Checks whether only other tenants use a transit switch or transit router. */
   excludesTransit(name: string): boolean;
@@ -28,13 +31,21 @@ export interface TenantSelection {
   excludesRouter(zone: string | null, name: string | null | undefined): boolean;
   /** @param name the name of a port on a transit switch, or of its router port */
   excludesPort(zone: string | null, name: string | null | undefined): boolean;
-  /** Checks whether a router at either end of some paths is excluded. */
-  excludesPaths(paths: Readonly<Record<"sources" | "destinations", readonly NamedRouter[]>>): boolean;
+  /**
+   * Checks whether some paths concern only other tenants. A path between a named tenant and an excluded one is a leak,
+   * and is included unless it is known to deliver nothing.
+   */
+  excludesPaths(paths: TenantPaths): boolean;
 }
 
-interface NamedRouter {
-  readonly zone: string;
-  readonly router: string | null;
+interface TenantPaths extends Readonly<Record<"sources" | "destinations", readonly TenantNetwork[]>> {
+  /** A `PathVerdict`. A change or a loss has none, and concerns paths that deliver packets in one of two states. */
+  readonly verdict?: string;
+  readonly isOneWay?: true;
+}
+
+function mayDeliver({ verdict = "", isOneWay }: TenantPaths): boolean {
+  return isOneWay || !["blocked", "not-connected", "broken"].includes(verdict);
 }
 
 /** Returns the selection of a state's own scope, or null if that includes every tenant of its switches. */
@@ -45,7 +56,11 @@ export function getTenantSelection(deployment: DeploymentState): TenantSelection
 
 const selections = new WeakMap<DeploymentState, TenantSelection | null>();
 
-function findSelectedDomain(deployment: DeploymentState, member: RoutingDomainMember): RoutingDomain | null {
+/** Returns the tenant of a member with those that it is meant to reach, or the whole domain of a shared transit. */
+export function findSelectedDomain(
+  deployment: DeploymentState,
+  member: RoutingDomainMember,
+): RoutingDomain | null {
   const tenant = findTenant(deployment, member);
   return tenant?.ports.length
     ? uniteTenants(deployment, listPartnerTenants(deployment, tenant))
@@ -56,7 +71,13 @@ function selectTenants(deployment: DeploymentState, selector: DomainSelector): T
   const members = listSelectedMembers(deployment, selector);
   const domains = [...new Set(members.flatMap((member) => findSelectedDomain(deployment, member) ?? []))];
   if (domains.every(({ tenants }) => tenants === undefined)) return null;
-  const whole = [...new Set(members.flatMap((member) => findRoutingDomain(deployment, member) ?? []))];
+  const listNeighbors = (member: RoutingDomainMember) => {
+    const domain = findRoutingDomain(deployment, member);
+    return domain === null ? [] : listDomainTenants(deployment, domain);
+  };
+  const named = new Set(members.flatMap((member) => findTenant(deployment, member) ?? listNeighbors(member)));
+  const whole = [...new Set(members.flatMap(listNeighbors))].flatMap(({ parts }) => parts);
+  const wholeTransits = [...new Set([...whole, ...domains].flatMap(listTransits))];
   const excludesTenant = (tenant: Omit<TenantShare, "tag">) =>
     !domains.some(
       (domain) => listTransits(domain).includes(tenant.transit) && includesTenant(domain, tenant),
@@ -64,11 +85,10 @@ function selectTenants(deployment: DeploymentState, selector: DomainSelector): T
   const getKey = ({ zone, name, uuid }: DomainDatapath) => joinKey(zone, name ?? uuid);
   const routers = new Set(whole.flatMap((domain) => domain.routers.map(getKey)));
   for (const router of domains.flatMap((domain) => domain.routers)) routers.delete(getKey(router));
-  const transits = new Set(whole.flatMap(listTransits));
+  const transits = new Set(wholeTransits);
   for (const name of domains.flatMap(listTransits)) transits.delete(name);
-  const sharedPorts = whole
-    .flatMap(listTransits)
-    .flatMap((name) => [...(findTransitTenants(deployment, name)?.ports.values() ?? [])])
+  const sharedPorts = wholeTransits
+    .flatMap((name) => findTransitTenants(deployment, name)?.allPorts ?? [])
     .filter(excludesTenant);
   const privatePorts = [...deployment.ic.icSb.Port_Binding]
     .map((binding) => resolveRegisteredPort(deployment, binding))
@@ -80,19 +100,28 @@ function selectTenants(deployment: DeploymentState, selector: DomainSelector): T
       joinKey(zone, routerPort?.name ?? name),
     ]),
   );
-  const excludesRouter: TenantSelection["excludesRouter"] = (zone, name) =>
-    routers.has(joinKey(zone ?? "", name ?? ""));
+  const partners = new Set([...named].flatMap((tenant) => listPartnerTenants(deployment, tenant)));
+  const excludesPaths: TenantSelection["excludesPaths"] = (paths) => {
+    const ends = [paths.sources, paths.destinations].map((networks) =>
+      listNetworkTenants(deployment, networks.slice(0, 1), wholeTransits),
+    );
+    const isForeign = (end: readonly Tenant[]) =>
+      end.length > 0 && !end.some((tenant) => partners.has(tenant));
+    if (ends.some((end) => end.some((tenant) => named.has(tenant))))
+      return ends.some(isForeign) && !mayDeliver(paths);
+    return ends.some(isForeign) || ends.every(({ length }) => length > 0);
+  };
   return {
     domains,
+    named,
     excludesTenant,
     excludesTransit: (name) => transits.has(name),
     excludesRoute: (route) => {
       const tenant = findRouteTenant(deployment, route);
       return tenant === null ? transits.has(route.transit_switch) : excludesTenant(tenant);
     },
-    excludesRouter,
-    excludesPaths: ({ sources, destinations }) =>
-      [sources[0], destinations[0]].some((end) => end !== undefined && excludesRouter(end.zone, end.router)),
+    excludesRouter: (zone, name) => routers.has(joinKey(zone ?? "", name ?? "")),
+    excludesPaths,
     excludesPort: (zone, name) => ports.has(joinKey(zone ?? "", name ?? "")),
   };
 }

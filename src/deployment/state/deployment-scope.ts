@@ -5,7 +5,7 @@ import { selectDistinct } from "#core/util/group-by";
 
 /** Selects the routing domains that contain any of the named objects. */
 export interface DomainSelector {
-  /** Transit switches or transit routers, as `[ZONE/]NAME`. */
+  /** Transit switches or transit routers, as `[ZONE/]NAME`, or tenants by the names that `computeStatus` reports. */
   readonly switches?: readonly string[] | undefined;
   /** Logical routers, as `[ZONE/]ROUTER`. ROUTER is a name in NB, a name in Neutron or a UUID. */
   readonly routers?: readonly string[] | undefined;

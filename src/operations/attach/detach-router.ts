@@ -1,9 +1,9 @@
-import { findFormerSwitch, isDisconnectedGatewayPort } from "#analysis/fixes/former-switches";
 import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import { PreconditionError } from "#core/model/tables/database-edit";
 import type { LogicalRouterPort } from "#core/schema/nb";
 import { is, requireArguments } from "#core/util/arguments";
 import type { Hint } from "#core/util/problem";
+import { findFormerSwitch, isDisconnectedGatewayPort } from "#deployment/domains/former-switches";
 import { describeDeniedReservations, isReservationDenied } from "../ipam/denied-reservations.ts";
 import type { ChangeOptions, ChangeRequest, ChangeSession } from "../pipeline/index.ts";
 import { applyChange, CHANGE_OPTIONS, SESSION } from "../pipeline/index.ts";

@@ -7,7 +7,11 @@
 import type { OvsSchema, Transaction, Uuid } from "ovsdb-client-ts";
 import { groupByKeys, isDrained } from "#core/model/index";
 import { ConflictError } from "#core/model/tables/database-edit";
-import { isOwnershipKey, OWNERSHIP_RECORD_PREFIX } from "#core/model/tables/ownership-keys";
+import {
+  isOwnershipKey,
+  OWNERSHIP_RECORD_PREFIX,
+  parseOwnershipRecord,
+} from "#core/model/tables/ownership-keys";
 import { ASSERTIONS_KEY_PREFIX } from "#core/model/transit/assertions";
 import {
   ADVERTISE_OPTION,
@@ -90,7 +94,7 @@ export function listOwners(table: string, row: Readonly<Record<string, unknown>>
   return [...toMap(row[getRecordColumn(table)])].flatMap(([key, record]) => {
     if (key.startsWith(ASSERTIONS_KEY_PREFIX))
       return parseAssertionOwner(key.slice(ASSERTIONS_KEY_PREFIX.length)).name;
-    return isOwnershipKey(key) ? parseRecord(record).owner : [];
+    return isOwnershipKey(key) ? parseOwnershipRecord(record).owner : [];
   });
 }
 
@@ -166,7 +170,7 @@ export function applyKeys(
   ])) {
     const record = records.get(recordKey);
     records.delete(recordKey);
-    const holder = record === undefined ? undefined : parseRecord(record);
+    const holder = record === undefined ? undefined : parseOwnershipRecord(record);
     const entry = entries.find(({ owner }) => owner === holder?.owner) ?? entries[0];
     if (entry === undefined) continue;
     const { owner, source, column, key, value } = entry;
@@ -208,7 +212,7 @@ export function applyKeys(
   for (const [recordKey, record] of records) {
     if (!recordKey.startsWith(OWNERSHIP_RECORD_PREFIX)) continue;
     const [column = "", ...keyParts] = recordKey.slice(OWNERSHIP_RECORD_PREFIX.length).split(":");
-    const { owner: holder, earlierValue } = parseRecord(record);
+    const { owner: holder, earlierValue } = parseOwnershipRecord(record);
     if (!isReleasing(holder) || !(row[column] instanceof Map)) continue;
     const key = keyParts.join(":");
     const value = toMap(row[column]).get(key);
@@ -250,7 +254,7 @@ export function adoptKeys(
   const recordColumn = getRecordColumn(table);
   for (const { owner, recordKey, value } of listEntries(declaration)) {
     const record = toMap(row[recordColumn]).get(recordKey);
-    const holder = record === undefined ? undefined : parseRecord(record);
+    const holder = record === undefined ? undefined : parseOwnershipRecord(record);
     if (holder === undefined ? value === undefined : !takesOver || holder.owner === owner) continue;
     txn.verify(table, uuid, [recordColumn]);
     txn.setKey(table, uuid, recordColumn, recordKey, formatRecord(owner, holder?.earlierValue));
@@ -276,11 +280,6 @@ function formatRecordKey(column: string, key: string): string {
 
 function formatRecord(owner: string, earlierValue: string | undefined): string {
   return earlierValue === undefined ? owner : `${owner}=${earlierValue}`;
-}
-
-function parseRecord(record: string): { owner: string; earlierValue: string | undefined } {
-  const [owner = "", ...valueParts] = record.split("=");
-  return { owner, earlierValue: valueParts.length === 0 ? undefined : valueParts.join("=") };
 }
 
 /** Converts a manifest value to its database form. A list is joined with commas; null means "not set". */

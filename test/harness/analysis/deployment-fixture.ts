@@ -245,6 +245,13 @@ export class DeploymentFixture {
     return this.set(database, table, name, { [column]: [...[parent?.[column] ?? []].flat(), member] });
   }
 
+  /** Removes a row from a column of its parent. */
+  unlink(database: DatabaseId, [table, name, column]: ParentColumn, member: unknown): this {
+    const parent = this.#rows(database, table).find((row) => getRowName(row) === name);
+    const members = [parent?.[column] ?? []].flat();
+    return this.set(database, table, name, { [column]: members.filter((own) => own !== member) });
+  }
+
   /** Checks whether a table has a row with the given name. */
   has(database: DatabaseId, table: string, name: string): boolean {
     return this.#rows(database, table).some((row) => getRowName(row) === name);

@@ -8,7 +8,12 @@ import { isSkippedForScope, listUnknownLosses } from "#analysis/doctor/run/skipp
 import type { PathGroup } from "#analysis/paths/paths";
 import { countByGrade, countByVerdict } from "#analysis/paths/summary";
 import { countAssertions } from "#analysis/reachability/index";
-import { attributeFindings, omitOtherTenants, selectTransitStatuses } from "#analysis/status/attribution";
+import {
+  attributeFindings,
+  isSelectedAssertion,
+  omitOtherTenants,
+  selectTransitStatuses,
+} from "#analysis/status/attribution";
 import { inheritTunnelResults, listObservedFaults } from "#analysis/trace/index";
 import { groupByKeys } from "#core/util/group-by";
 import { listRowDomains } from "#deployment/domains/row-domains";
@@ -68,7 +73,9 @@ export function buildMonitorDiagnosis(
   ];
   const peers = listPeerZones(deployment);
   const groups = health.paths.flatMap((domain) => domain.groups).filter(isCounted);
-  const assertions = selectTransitStatuses(deployment, health.assertions);
+  const assertions = selectTransitStatuses(deployment, health.assertions).filter(({ ends }) =>
+    isSelectedAssertion(deployment, ends),
+  );
   const icImpact = describeIcOutage(deployment);
   const report = {
     // The counts are added afterwards, because `omitOtherTenants` would trace the paths to correct them.
@@ -85,7 +92,7 @@ export function buildMonitorDiagnosis(
 function uniteSkippedChecks({ zones }: DeploymentState, skipped: readonly SkippedChecks[]): SkippedChecks[] {
   const groups = groupByKeys(
     skipped.filter((gap) => !isSkippedForScope(gap)),
-    ({ zone, transit, tag, reason }) => [JSON.stringify({ zone, transit, tag, reason })],
+    ({ zone, transit, tenant, reason }) => [JSON.stringify({ zone, transit, tenant, reason })],
   );
   return [...groups.values()].flatMap((group) =>
     group.slice(0, 1).map((gap) => ({

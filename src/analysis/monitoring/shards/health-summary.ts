@@ -13,7 +13,7 @@ import { countAllPaths, countByVerdict } from "#analysis/paths/summary";
 import type { AssertionState } from "#analysis/reachability/index";
 import { attributeFindings } from "#analysis/status/attribution";
 import type { FaultOwner } from "#analysis/status/fault-owners";
-import { getFaultOwner } from "#analysis/status/fault-owners";
+import { listFaultOwners } from "#analysis/status/fault-owners";
 import type { ListedTransitPort } from "#analysis/status/gateways";
 import { listGatewaysInSteps } from "#analysis/status/gateways";
 import type { TenantStatus, ZoneStatus } from "#analysis/status/health";
@@ -22,6 +22,7 @@ import { deriveStatus } from "#analysis/status/status";
 import { listShareZones, listUsedZones } from "#analysis/status/tenant-states";
 import type { FaultId } from "#core/model/diagnostics/faults";
 import { joinKey, memoizeByIdentity } from "#core/model/index";
+import type { Assertion } from "#core/model/transit/assertions";
 import { groupByKeys, selectDistinct } from "#core/util/group-by";
 import { SEVERITIES } from "#core/util/severity";
 import type { Steps } from "#core/util/steps";
@@ -45,7 +46,7 @@ export interface HealthSummary {
   readonly zones: readonly Pick<ZoneStatus, "zone" | "state" | "code" | "isAffected" | "isConfined">[];
   /** Whether the IC databases have an error or were not read. */
   readonly isIcDoubtful: boolean;
-  /** All transit datapaths and tenants by tag, and the detached routers that have a fault. */
+  /** All transit datapaths and tenants of shared transits, and the detached routers that have a fault. */
   readonly tenants: readonly TenantSummary[];
   /** The paths by the first of their `transits`, so that each path counts once. */
   readonly paths: readonly {
@@ -65,6 +66,7 @@ export interface HealthSummary {
     readonly name: string;
     readonly key: string;
     readonly state: AssertionState;
+    readonly ends: Pick<Assertion, "from" | "to">;
   }[];
   /** The owners of the findings that fail or degrade a state. */
   readonly owners: readonly FaultOwner[];
@@ -133,9 +135,14 @@ export function* summarizeHealth(
     ports: ports.map(({ zone, name, transit, state }) => ({ zone, name, transit, state })),
     findings,
     mutedFindings: report.findings.filter((finding) => !shown.has(finding)),
-    assertions: assertions.map(({ transitSwitch: { name }, key, state }) => ({ name, key, state })),
-    owners: attributeFindings(deployment.withOptionalIc(), faults, unscoped.withOptionalIc()).map((fault) =>
-      getFaultOwner(deployment, fault),
+    assertions: assertions.map(({ transitSwitch: { name }, key, state, assertion: { from, to } }) => ({
+      name,
+      key,
+      state,
+      ends: { from, to },
+    })),
+    owners: attributeFindings(deployment.withOptionalIc(), faults, unscoped.withOptionalIc()).flatMap(
+      (fault) => listFaultOwners(deployment, fault),
     ),
     skipped: report.skipped,
     lostPaths: [],

@@ -1,6 +1,5 @@
 /** Lists the transit ports that a router would have if every fault were repaired, and what they could advertise. */
 
-import { findFormerSwitch, isDisconnectedGatewayPort } from "#analysis/fixes/former-switches";
 import {
   getPortAggregates,
   listDynamicRoutes,
@@ -13,6 +12,7 @@ import type { Prefix } from "#core/net/prefix";
 import { parseRoutePrefix, prefixesOverlap } from "#core/net/prefix";
 import type { LogicalRouterPort } from "#core/schema/nb";
 import { passesPrefixRules } from "#core/sync/reconcilers/index";
+import { findFormerSwitch, isDisconnectedGatewayPort } from "#deployment/domains/former-switches";
 import type { ZoneRouter } from "#deployment/domains/local-parts";
 import { omitIgnoredOptions } from "#deployment/state/ignored-options";
 import type { DomainState } from "./domains.ts";

@@ -3,13 +3,13 @@
  * their paths would otherwise disappear instead of breaking.
  */
 
-import { findFormerSwitch, listDisconnectedGatewayPorts } from "#analysis/fixes/former-switches";
 import type { Fault } from "#core/model/diagnostics/faults";
 import { describeUnusableChassis } from "#core/model/gateways/chassis";
 import { isLocalChassis, memoizeByIdentity, routerPortRef } from "#core/model/index";
 import { isPortInEveryZone } from "#core/model/transit/transit-ports";
 import { groupByKeys } from "#core/util/group-by";
 import { getDomainRows } from "#deployment/domains/domain-rows";
+import { findFormerSwitch, listDisconnectedGatewayPorts } from "#deployment/domains/former-switches";
 import type { ZoneRouter } from "#deployment/domains/local-parts";
 import type { RoutingDomain } from "#deployment/domains/routing-domains";
 import { findRoutingDomain, hasTransit } from "#deployment/domains/routing-domains";

@@ -14,12 +14,12 @@ export function addScopeOptions(command: Command): Command {
   return command
     .option(
       "--switch <SWITCHES>",
-      "Only the routing domains of these transit switches or transit routers; repeatable, comma-separated",
+      "Only these transit switches, transit routers or tenants; repeatable, comma-separated",
       collectNames,
     )
     .option(
       "--router <[ZONE/]ROUTERS>",
-      "Only the routing domains of these logical routers; repeatable, comma-separated",
+      "Only the tenants of these logical routers; repeatable, comma-separated",
       collectNames,
     );
 }

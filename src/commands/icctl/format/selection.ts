@@ -22,9 +22,9 @@ export function describeSelection(options: SelectionOptions): string[] {
     names.length === 0
       ? []
       : `the ${noun}${names.length === 1 ? "" : "s"} of ${toPrintable(formatNameList(names))}`;
-  // For --router, the text has "tenant". That option can select less than a routing domain, because several
-  // tenants can share a domain.
-  const parts = [describe("routing domain", options.switch), describe("tenant", options.router)].flat();
+  // Several tenants can share a routing domain, so --router and the name of a tenant can select less.
+  const noun = options.switch?.some((name) => name.includes("/")) ? "tenant" : "routing domain";
+  const parts = [describe(noun, options.switch), describe("tenant", options.router)].flat();
   const zones = summarizeNames("zone", options.zone ?? []).map((names) => toPrintable(names));
   const subject = [parts.join(" and ") || [], zones].flat().join(" in ");
   return subject === "" ? [] : [`Checked only ${subject}.`];

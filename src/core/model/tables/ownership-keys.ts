@@ -15,3 +15,9 @@ export const OWNERSHIP_RECORD_PREFIX = `${CREATOR_KEY.name}:`;
 export function isOwnershipKey(key: string): boolean {
   return key === CREATOR_KEY.name || key.startsWith(OWNERSHIP_RECORD_PREFIX);
 }
+
+/** Parses the value of an ownership key: the name of a manifest, and the value that the manifest has replaced. */
+export function parseOwnershipRecord(record: string): { owner: string; earlierValue: string | undefined } {
+  const [owner = "", ...valueParts] = record.split("=");
+  return { owner, earlierValue: valueParts.length === 0 ? undefined : valueParts.join("=") };
+}

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { attributeFindings } from "#analysis/status/attribution";
-import { getFaultOwner } from "#analysis/status/fault-owners";
+import { listFaultOwners } from "#analysis/status/fault-owners";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 
@@ -16,6 +16,6 @@ test.each([
   });
   const deployment = new DeploymentState(dumps);
   const faults = attributeFindings(deployment, runChecks(deployment, DOCTOR_CHECKS).findings);
-  const [first] = faults.map((fault) => getFaultOwner(deployment, { ...fault, isTenantFault, zone }));
+  const [first] = faults.flatMap((fault) => listFaultOwners(deployment, { ...fault, isTenantFault, zone }));
   expect(first).toMatchObject(owner);
 });

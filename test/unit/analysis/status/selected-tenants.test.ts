@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { explainRoute, listFailedRules, listRoutes } from "#analysis/explain/index";
 import { attributeFindings, omitOtherTenants } from "#analysis/status/attribution";
-import { getFaultOwner } from "#analysis/status/fault-owners";
+import { listFaultOwners } from "#analysis/status/fault-owners";
 import { listGateways } from "#analysis/status/gateways";
 import type { DeploymentStatus } from "#analysis/status/health";
 import { computeStatus, deriveStatus, selectShownStatus } from "#analysis/status/status";
@@ -37,9 +37,11 @@ describe("with a disabled port of the tenant blue", async () => {
     ]);
     expect(listZoneStates(status)).toEqual(["healthy", "healthy"]);
     const errors = report.findings.filter(({ severity }) => severity === "error");
-    expect(attributeFindings(all, errors).map((finding) => getFaultOwner(all, finding).name)).toEqual([
-      "ts1/blue",
-    ]);
+    expect(
+      attributeFindings(all, errors).flatMap((finding) =>
+        listFaultOwners(all, finding).map(({ name }) => name),
+      ),
+    ).toEqual(["ts1/blue"]);
   });
 
   test("the status of red is healthy, and counts only its own rows and paths", () => {
@@ -71,14 +73,14 @@ describe("with a disabled port of the tenant blue", async () => {
     const skipped = [
       {},
       { transit: "ts1" },
-      { transit: "ts1", tag: "red" },
-      { transit: "ts1", tag: "blue" },
+      { transit: "ts1", tenant: "ts1/red" },
+      { transit: "ts1", tenant: "ts1/blue" },
     ].map((owner) => ({ zone: "az1", reason: "skipped", failed: false, checks: [], ...owner }));
     expect(omitOtherTenants(red, { ...redReport, skipped }).skipped).toEqual(skipped.slice(0, 3));
   });
 
   test.each([
-    [{ transit: "ts1", tag: "red" }, ["healthy", "healthy", "unknown"]],
+    [{ transit: "ts1", tenant: "ts1/red" }, ["healthy", "healthy", "unknown"]],
     [{ transit: "ts1" }, ["unknown", "unknown", "unknown"]],
   ])("a skipped check of %j leaves the zones healthy, and makes ts1, blue and red %j", (owner, states) => {
     const skipped = [
@@ -174,14 +176,13 @@ test("the paths that a policy has closed since the baseline count as broken only
   expect(deriveStatus(selectRed(all), report).paths).toEqual(report.paths);
 });
 
-test("a router that has lost its transit port is a tenant of its own", async () => {
+test("a router that has lost its transit port stays in its tenant", async () => {
   const all = await buildTaggedTenants((fixture) =>
     fixture.set("az1.nb", "Logical_Switch_Port", "ts1-r1-2", { options: { "router-port": "missing" } }),
   );
   const status = computeStatus(all);
-  expect(status.detachedRouters).toMatchObject([
-    { kind: "router", name: "az1/r1-2", state: "failed", code: "IC0414" },
-  ]);
+  expect(status.detachedRouters).toEqual([]);
+  expect(listTenants(status)).toContain("ts1/blue failed tenant");
   expect(listTenants(status)).toContain("ts1/(untagged) failed tenant");
   expect(listZoneStates(status)).toEqual(["healthy", "healthy"]);
 });

@@ -8,7 +8,6 @@ import {
 import { defineCheck } from "#analysis/doctor/model/check";
 import { reportDiagnostics } from "#analysis/doctor/reporting/report-diagnostics";
 import { addCondition, attachFix, nbctlFix } from "#analysis/fixes/fixes";
-import { findIntendedSwitch } from "#analysis/fixes/former-switches";
 import { nbCommand } from "#analysis/fixes/nb-writes";
 import type { Diagnostic } from "#core/model/index";
 import { networkKey, routerPortRef } from "#core/model/index";
@@ -16,6 +15,7 @@ import { findTransitSwitchOfRouterPort } from "#core/model/transit/transit-ports
 import { hostKey } from "#core/net/port-addresses";
 import { formatPrefix } from "#core/net/prefix";
 import type { Fix } from "#core/util/problem";
+import { findIntendedSwitch } from "#deployment/domains/former-switches";
 import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
 import { isLoaded } from "#deployment/state/deployment-state";
 

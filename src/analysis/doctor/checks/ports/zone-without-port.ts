@@ -1,13 +1,5 @@
 import { defineCheck } from "#analysis/doctor/model/check";
 import { attachFix, detachFix, icNbctlFix, nbctlFix } from "#analysis/fixes/fixes";
-import {
-  findFormerSwitch,
-  isDisconnectedGatewayPort,
-  listBindingsInSubnet,
-  listDisconnectedGatewayPorts,
-  listRecordedSwitches,
-  sharesSubnet,
-} from "#analysis/fixes/former-switches";
 import { nbCommand } from "#analysis/fixes/nb-writes";
 import type { ExcusableFinding, SimulatedChange } from "#analysis/fixes/simulated-change";
 import { createFaultId } from "#core/model/diagnostics/faults";
@@ -16,6 +8,14 @@ import type { PortBinding } from "#core/schema/ic-sb";
 import { PORT_ROUTER_KEY } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import type { Fix } from "#core/util/problem";
+import {
+  findFormerSwitch,
+  isDisconnectedGatewayPort,
+  listBindingsInSubnet,
+  listDisconnectedGatewayPorts,
+  listRecordedSwitches,
+  sharesSubnet,
+} from "#deployment/domains/former-switches";
 import { listNearestTransits } from "#deployment/domains/local-parts";
 import { isHub } from "#deployment/domains/shared-transits";
 import {

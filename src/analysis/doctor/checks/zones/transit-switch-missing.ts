@@ -1,11 +1,11 @@
 import { isTransitSwitchMissingLocally } from "#analysis/doctor/facts/zones/lost-transit-switches";
 import { defineCheck } from "#analysis/doctor/model/check";
 import { attachFix, syncOnceFix } from "#analysis/fixes/fixes";
-import { isBindingOfPort } from "#analysis/fixes/former-switches";
 import { icPortRef, listRouterPorts } from "#core/model/index";
 import type { PortBinding } from "#core/schema/ic-sb";
 import { PORT_ROUTER_KEY } from "#core/schema/keys/index";
 import type { Fix } from "#core/util/problem";
+import { isBindingOfPort } from "#deployment/domains/former-switches";
 import type { LoadedZone } from "#deployment/state/deployment-state";
 
 export const transitSwitchMissing = defineCheck({

@@ -14,6 +14,7 @@ import { memoizeByIdentity, routerRef } from "#core/model/index";
 import type { Assertion } from "#core/model/transit/assertions";
 import { findAssertedRouters } from "#deployment/domains/asserted-routers";
 import { listRowTenantPorts } from "#deployment/domains/tenant-domains";
+import { isProviderOf } from "#deployment/domains/tenant-intent";
 import type { TenantShare } from "#deployment/domains/tenants";
 import { findTransitTenants } from "#deployment/domains/tenants";
 import type { DeploymentState } from "#deployment/state/deployment-state";
@@ -50,15 +51,22 @@ export function toAssertionFinding(deployment: DeploymentState, result: Assertio
  * Lists the routers that are held responsible for an assertion if its switch is shared.
  * The other tenants of the switch are then not affected. The list is empty for any other switch.
  *
- * A `reachable` assertion counts only against its source, because many tenants can require one service.
+ * A `reachable` assertion counts only against one end, because many tenants can require one service. That is the
+ * source, unless the source provides the service.
  */
 function listResponsibleEnds(
   deployment: DeploymentState,
   { assertion, transitSwitch }: AssertionResult,
 ): RowRef[] {
   if (findTransitTenants(deployment, transitSwitch.name) === null) return [];
-  const ends = assertion.expect === "reachable" ? [assertion.from] : [assertion.from, assertion.to];
-  return ends.flatMap((end) => findAssertedRouters(deployment, end)).map(routerRef);
+  const [from = [], to = []] = [assertion.from, assertion.to].map((end) =>
+    findAssertedRouters(deployment, end).map(routerRef),
+  );
+  if (assertion.expect !== "reachable") return [...from, ...to];
+  const [source, destination] = [from, to].map(
+    ([row]) => row && listRowTenantPorts(deployment, row)[0]?.tenant,
+  );
+  return source && destination && isProviderOf(deployment, source, destination) ? to : from;
 }
 
 /**

@@ -2,8 +2,9 @@ import { findRoutersByName, joinKey } from "#core/model/index";
 import { listLocalNames } from "#core/util/local-names";
 import type { RoutingDomainMember } from "#deployment/domains/routing-domains";
 import { findRoutingDomain } from "#deployment/domains/routing-domains";
-import { findTenantDomain } from "#deployment/domains/tenant-domains";
-import { listNamedTransits } from "#deployment/names/transit-names";
+import { listNamedMembers } from "#deployment/names/tenant-names";
+import { isRouterName } from "#deployment/names/transit-names";
+import { findSelectedDomain } from "#deployment/scope/selected-tenants";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 
 /**
@@ -32,7 +33,7 @@ export class DomainMembers {
   /** Adds the members that the domains have in `deployment`. */
   update(deployment: DeploymentState): void {
     for (const start of this.#listNamedObjects(deployment)) {
-      const domain = findTenantDomain(deployment, start);
+      const domain = findSelectedDomain(deployment, start);
       if (domain === null) continue;
       for (const name of [...domain.transitSwitches, ...domain.transitRouters])
         if (!domain.tenants?.has(name)) this.#transitNames.add(name);
@@ -65,8 +66,8 @@ export class DomainMembers {
   }
 
   *#listNamedObjects(deployment: DeploymentState): Generator<RoutingDomainMember> {
-    for (const text of this.#switches) yield* listNamedTransits(deployment, text);
-    for (const text of this.#routers)
+    for (const text of this.#switches) yield* listNamedMembers(deployment, text);
+    for (const text of [...this.#switches.filter((name) => isRouterName(deployment, name)), ...this.#routers])
       for (const { name: zone, view } of deployment.loadedZones.values())
         for (const name of listLocalNames(zone, text))
           for (const { _uuid: uuid } of findRoutersByName(view.nb.Logical_Router, name))

@@ -35,12 +35,12 @@ export function addEventFilterOptions(command: Command): Command {
     )
     .option(
       "--switch <SWITCHES>",
-      "Only the routing domains of these transit switches or transit routers; !SWITCH excludes a domain",
+      "Only these transit switches, transit routers or tenants; !SWITCH excludes one",
       createFilterParser(String),
     )
     .option(
       "--router <[ZONE/]ROUTERS>",
-      "Only the routing domains of these logical routers; !ROUTER excludes a domain",
+      "Only the tenants of these logical routers; !ROUTER excludes a tenant",
       createFilterParser(String),
     )
     .option(

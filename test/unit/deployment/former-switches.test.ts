@@ -4,12 +4,12 @@ import {
   findFormerSwitch,
   findIntendedSwitch,
   listDisconnectedGatewayPorts,
-} from "#analysis/fixes/former-switches";
+} from "#deployment/domains/former-switches";
 import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import { forgetRoutes, setRouterPort } from "#test/harness/analysis/fixture-mutations";
 import { assign } from "#test/unit/deployment/gateway-mutations";
-import { addOtherTenantPort, nbUuid } from "../doctor/cases/mutations.ts";
-import { addNamesake, loadAz1, requireValue } from "./fix-fixtures.ts";
+import { addOtherTenantPort, nbUuid } from "../analysis/doctor/cases/mutations.ts";
+import { addNamesake, loadAz1, requireValue } from "../analysis/fixes/fix-fixtures.ts";
 
 const setType =
   (type: string): FixtureMutation =>

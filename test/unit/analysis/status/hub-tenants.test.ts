@@ -1,0 +1,169 @@
+// Tests against which tenants of a hub a fault counts, and what a selection of one tenant shows.
+import { afterEach, describe, expect, test, vi } from "vitest";
+import { buildMonitorDiagnosis } from "#analysis/monitoring/reports/monitor-diagnosis";
+import { listStateFaults } from "#analysis/monitoring/reports/state-faults";
+import { listSelectedPaths } from "#analysis/status/attribution";
+import { diagnoseDeployment } from "#analysis/status/diagnose-deployment";
+import type { DeploymentStatus } from "#analysis/status/health";
+import { computeStatus } from "#analysis/status/status";
+import { summarizeStatus } from "#analysis/status/verdict";
+import { buildStatusResults } from "#commands/icctl/health/results";
+import { selectDomains } from "#deployment/scope/select-domains";
+import type { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
+import type { DeploymentPlan, TenantPlan } from "#test/harness/analysis/random-tenants";
+import { buildPlannedDeployment } from "#test/harness/analysis/random-tenants";
+import { Follower, TIMEOUT_MS } from "../monitoring/follower.ts";
+
+const PLAN: DeploymentPlan = {
+  hasTags: false,
+  hasOwners: true,
+  isShared: true,
+  serviceZone: 2,
+  tenants: [
+    { name: "red", id: 1, zone: 1, uses: "both", octet: 0 },
+    { name: "blue", id: 2, zone: 1, uses: "both", octet: 0 },
+    { name: "gold", id: 3, zone: 1, uses: "hub", octet: 0 },
+  ],
+};
+
+const change = (changes: Record<string, Partial<TenantPlan>>, plan = PLAN): DeploymentPlan => ({
+  ...plan,
+  tenants: plan.tenants.map((tenant) => ({ ...tenant, ...changes[tenant.name] })),
+});
+
+const listFaulty = ({ zones, transits, detachedRouters }: DeploymentStatus) =>
+  [...zones.map((zone) => ({ ...zone, name: zone.zone })), ...transits, ...detachedRouters]
+    .flatMap(({ name, state }) => (state === "healthy" ? [] : name))
+    .sort();
+
+const setServicePort = (columns: Record<string, unknown>) => (fixture: DeploymentFixture) =>
+  fixture.set("az2.nb", "Logical_Router_Port", "lrp-svc-hub", columns);
+
+const assert = (from: string, to: string, columns: object) => (fixture: DeploymentFixture) =>
+  fixture.set("ic.nb", "Transit_Switch", "hub", {
+    external_ids: {
+      "ovn-ic-assertions-hub": JSON.stringify([{ from, to, expect: "reachable", ...columns }]),
+    },
+  });
+
+afterEach(() => void vi.useRealTimers());
+
+describe.each<
+  [string, DeploymentPlan, ((fixture: DeploymentFixture) => unknown) | undefined, string[], string[]]
+>([
+  ["a disabled port", change({ blue: { fault: "disabled-port" } }), undefined, ["ts-blue"], ["ts-blue"]],
+  ["a deleted port", change({ gold: { fault: "deleted-port" } }), undefined, ["hub/gold"], ["hub/gold"]],
+  ["a deleted hub port", change({ blue: { fault: "deleted-port" } }), undefined, ["ts-blue"], ["ts-blue"]],
+  [
+    "two policies on the service",
+    change({ blue: { fault: "service-policy" }, gold: { fault: "service-policy" } }),
+    undefined,
+    ["hub/gold", "ts-blue"],
+    ["hub/gold", "ts-blue"],
+  ],
+  [
+    "a filter on the service",
+    PLAN,
+    setServicePort({ options: { "ic-route-filter-learn": "10.1.0.0/24" } }),
+    ["hub/gold", "ts-blue"],
+    ["hub/gold", "ts-blue"],
+  ],
+  [
+    "a violated assertion of the service",
+    change({ gold: { fault: "service-policy" } }),
+    assert("az2/svc", "az1/gold1", { to_prefix: "10.3.0.0/24" }),
+    ["hub/gold"],
+    ["hub/gold"],
+  ],
+  [
+    "a disabled port of the service",
+    PLAN,
+    setServicePort({ enabled: false }),
+    ["hub/az2/svc", "hub/gold", "ts-blue", "ts-red"],
+    ["hub/az2/svc"],
+  ],
+])("%s", (_title, plan, mutate, faulty, alerts) => {
+  const isFaulty = (name: string) => faulty.includes(name);
+
+  test(`counts against ${faulty} since a baseline`, async () => {
+    const [baseline, all] = [await buildPlannedDeployment(PLAN), await buildPlannedDeployment(plan, mutate)];
+    expect(listFaulty(computeStatus(all, { baseline }))).toEqual(faulty);
+    for (const name of ["ts-red", "ts-blue", "hub/gold", "hub"]) {
+      const [now, before] = [
+        selectDomains(all, { switches: [name] }),
+        selectDomains(baseline, { switches: [name] }),
+      ];
+      const { state } = computeStatus(now, { baseline: before });
+      expect(state, name).toBe(isFaulty(name) || name === "hub" ? "failed" : "healthy");
+    }
+  });
+
+  test(`raises alerts for ${alerts}`, async () => {
+    const [healthy, all] = [await buildPlannedDeployment(PLAN), await buildPlannedDeployment(plan, mutate)];
+    vi.useFakeTimers({ toFake: ["performance"] });
+    const { report } = new Follower(healthy).change(all).advance(TIMEOUT_MS);
+    expect([...new Set(listStateFaults(report).map(({ tenant }) => tenant))].sort()).toEqual(alerts);
+    for (const name of ["ts-red", "ts-blue", "hub/gold"]) {
+      const { status } = buildStatusResults(buildMonitorDiagnosis(report, { switches: [name] }), []);
+      expect(status.state, name).toBe(isFaulty(name) ? "failed" : "healthy");
+    }
+  });
+});
+
+test("the verdict about a hub names the tenant that has failed", async () => {
+  const all = await buildPlannedDeployment(change({ gold: { fault: "disabled-port" } }));
+  for (const status of [computeStatus(all), computeStatus(selectDomains(all, { switches: ["hub"] }))])
+    for (const isSelected of [true, false])
+      expect(summarizeStatus(status, isSelected).text).toContain("hub/gold");
+});
+
+test("a selection rejects an unknown tenant, and accepts a router", async () => {
+  const all = await buildPlannedDeployment(PLAN);
+  expect(() => selectDomains(all, { switches: ["hub/teal"] })).toThrow(/hub\/teal/);
+  const { transits } = computeStatus(selectDomains(all, { switches: ["az1/gold1"] }));
+  expect(transits.map(({ name }) => name)).toEqual(["hub", "hub/az2/svc", "hub/gold"]);
+});
+
+test("a leak is visible to both of its tenants, but not to a third", async () => {
+  const all = await buildPlannedDeployment(change({ blue: { zone: 2, fault: "open-filter" } }));
+  const listLeaks = (name: string) =>
+    listSelectedPaths(selectDomains(all, { switches: [name] }))
+      .filter(({ isOneWay, sources }) => isOneWay && sources[0]?.router === "blue2")
+      .map(({ destinations }) => destinations[0]?.router);
+  expect(listLeaks("hub/gold")).toContain("gold1");
+  expect(listLeaks("ts-blue")).toContain("gold1");
+  expect(listLeaks("ts-red")).not.toContain("gold1");
+});
+
+test.each<[string, Partial<DeploymentPlan>]>([
+  ["filters", {}],
+  ["tags", { hasTags: true }],
+])("with %s, equal prefixes are a conflict only if the service learns both", async (_title, changes) => {
+  const listCodes = async (plan: DeploymentPlan, mutate?: (fixture: DeploymentFixture) => unknown) =>
+    diagnoseDeployment(await buildPlannedDeployment({ ...plan, ...changes }, mutate))
+      .findings.filter(({ severity }) => severity !== "note")
+      .map(({ code }) => code);
+  const equal = change({ blue: { zone: 2, hubOctet: 1 }, gold: { zone: 1, octet: 1 } });
+  expect(await listCodes(PLAN)).toEqual([]);
+  expect(await listCodes(equal)).toContain("IC0608");
+  expect(
+    await listCodes(equal, setServicePort({ options: { "ic-route-filter-learn": "10.3.0.0/24" } })),
+  ).not.toContain("IC0608");
+});
+
+test("the monitor follows a change of an owner, and of the mark of a hub", async () => {
+  const states = [
+    await buildPlannedDeployment(PLAN),
+    await buildPlannedDeployment(PLAN, (fixture) =>
+      fixture.set("az1.nb", "Logical_Switch_Port", "hub-gold1", { external_ids: { "ovn-ic-apply": "teal" } }),
+    ),
+    await buildPlannedDeployment({ ...PLAN, isShared: false }),
+  ];
+  vi.useFakeTimers({ toFake: ["performance"] });
+  let follower: Follower | undefined;
+  const names = states.map((state) => {
+    follower = (follower?.change(state) ?? new Follower(state)).advance(TIMEOUT_MS);
+    return follower.report.health.tenants.flatMap(({ name, transit }) => (transit ? name : []));
+  });
+  expect(names).toEqual([["hub/az2/svc", "hub/gold"], ["hub/az2/svc", "hub/teal"], []]);
+});
