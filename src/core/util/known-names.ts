@@ -28,6 +28,7 @@ const NOT_FOUND_CODES = {
   zone: "unknown-zone",
   router: "unknown-router",
   "transit switch or transit router": "unknown-transit-switch",
+  tenant: "unknown-transit-switch",
   table: "not-found",
   report: "not-found",
 } as const satisfies Record<string, ErrorCode>;

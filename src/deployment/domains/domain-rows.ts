@@ -10,13 +10,8 @@ import { getOrCreate } from "#core/util/maps";
 import type { DeploymentState } from "../state/deployment-state.ts";
 import type { ZoneRouter } from "./local-parts.ts";
 import type { RoutingDomain } from "./routing-domains.ts";
-import { findRoutingDomain, hasTransit, listRoutingDomains } from "./routing-domains.ts";
-import {
-  findTenantDomain,
-  includesTenant,
-  listRowTenantDomains,
-  listTenantDomains,
-} from "./tenant-domains.ts";
+import { findRoutingDomain } from "./routing-domains.ts";
+import { findTenantDomain, includesTenant, listRowTenantDomains } from "./tenant-domains.ts";
 import { listTenantRoutes } from "./tenant-routes.ts";
 import { findRouteTenant } from "./tenants.ts";
 
@@ -54,14 +49,6 @@ export function listRouterDomains(deployment: DeploymentState, zone: string, nam
   return routers.flatMap(
     ({ _uuid: uuid }) => findTenantDomain(deployment, { kind: "router", zone, uuid }) ?? [],
   );
-}
-
-/** Lists the rows of each tenant domain that has a transit switch or a transit router. */
-export function listTransitDomainRows(deployment: DeploymentState): DomainRows[] {
-  return listRoutingDomains(deployment)
-    .filter(hasTransit)
-    .flatMap((domain) => listTenantDomains(deployment, domain))
-    .map((domain) => getDomainRows(deployment, [domain]));
 }
 
 /** Returns the rows of all domains, for a query that selects no domain. */

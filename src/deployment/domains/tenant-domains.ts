@@ -19,7 +19,7 @@ import { divideAtSharedTransits } from "./shared-transits.ts";
 import { listPartnerTenants } from "./tenant-intent.ts";
 import { listAdmittedPorts } from "./tenant-routes.ts";
 import type { Tenant, TenantPort, TenantShare } from "./tenants.ts";
-import { findRouteTenant, findTenant, findTransitTenants, listDomainTenants } from "./tenants.ts";
+import { findRouteTenant, findTenant, findTransitTenants } from "./tenants.ts";
 
 const getCache = memoizeByIdentity((_: DeploymentState) => ({
   portsByPart: new Map<RoutingDomain, TenantPort[]>(),
@@ -74,12 +74,6 @@ export function getTenantDomain(deployment: DeploymentState, tenant: Tenant): Ro
       ...admitted.map((port) => port.tenant),
     ]);
   });
-}
-
-/** Lists the distinct tenant domains of a routing domain. They overlap where tenants exchange routes. */
-export function listTenantDomains(deployment: DeploymentState, domain: RoutingDomain): RoutingDomain[] {
-  const domains = listDomainTenants(deployment, domain).map((tenant) => getTenantDomain(deployment, tenant));
-  return domains.length === 0 ? [domain] : [...new Set(domains)];
 }
 
 /** Returns the domain that consists of some tenants. Equal sets of tenants get the same object. */
@@ -175,7 +169,7 @@ export function listRouterTenants(deployment: DeploymentState, zone: string, nam
 }
 
 /** A network at an end of a path. */
-export interface TenantNetwork {
+export interface PathEnd {
   readonly zone: string;
   /** The name of the router; null if it is unknown. */
   readonly router: string | null;
@@ -188,7 +182,7 @@ export interface TenantNetwork {
  */
 export function listNetworkTenants(
   deployment: DeploymentState,
-  networks: readonly TenantNetwork[],
+  networks: readonly PathEnd[],
   transits: readonly string[],
 ): Tenant[] {
   const tenants = networks.flatMap(({ zone, router, prefix }) => {

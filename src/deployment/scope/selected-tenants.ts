@@ -8,7 +8,7 @@ import type { Route } from "#core/schema/ic-sb";
 import { getOrCreate } from "#core/util/maps";
 import type { DomainDatapath, RoutingDomain, RoutingDomainMember } from "../domains/routing-domains.ts";
 import { findRoutingDomain, listTransits } from "../domains/routing-domains.ts";
-import type { TenantNetwork } from "../domains/tenant-domains.ts";
+import type { PathEnd } from "../domains/tenant-domains.ts";
 import { includesTenant, listNetworkTenants, uniteTenants } from "../domains/tenant-domains.ts";
 import { listPartnerTenants } from "../domains/tenant-intent.ts";
 import type { Tenant, TenantShare } from "../domains/tenants.ts";
@@ -38,7 +38,7 @@ export interface TenantSelection {
   excludesPaths(paths: TenantPaths): boolean;
 }
 
-interface TenantPaths extends Readonly<Record<"sources" | "destinations", readonly TenantNetwork[]>> {
+interface TenantPaths extends Readonly<Record<"sources" | "destinations", readonly PathEnd[]>> {
   /** A `PathVerdict`. A change or a loss has none, and concerns paths that deliver packets in one of two states. */
   readonly verdict?: string;
   readonly isOneWay?: true;

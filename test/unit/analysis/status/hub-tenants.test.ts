@@ -144,7 +144,8 @@ test.each<[string, Partial<DeploymentPlan>]>([
       .findings.filter(({ severity }) => severity !== "note")
       .map(({ code }) => code);
   const equal = change({ blue: { zone: 2, hubOctet: 1 }, gold: { zone: 1, octet: 1 } });
-  expect(await listCodes(PLAN)).toEqual([]);
+  expect(await listCodes(change({ blue: { octet: 1 } }))).toEqual([]);
+  expect(await listCodes(change({ blue: { hubOctet: 1 } }))).toContain("IC0608");
   expect(await listCodes(equal)).toContain("IC0608");
   expect(
     await listCodes(equal, setServicePort({ options: { "ic-route-filter-learn": "10.3.0.0/24" } })),

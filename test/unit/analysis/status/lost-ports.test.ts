@@ -149,7 +149,7 @@ const disconnectBlue = (fixture: DeploymentFixture) =>
 
 test("a lost port on a shared switch counts only against the tenant with its route tag", async () => {
   const deployment = await buildTaggedTenants(disconnectBlue);
-  expect(listFaulty(computeStatus(deployment))).toEqual(["ts1/blue failed", "az1/r1-2 failed"]);
+  expect(listFaulty(computeStatus(deployment))).toEqual(["ts1/blue failed"]);
   expect(computeStatus(selectRed(deployment)).state).toBe("healthy");
   expect(computeStatus(selectDomains(deployment, { routers: ["az1/r1-2"] })).state).toBe("failed");
   expect(listFaulty(computeStatus(selectDomains(deployment, { switches: ["ts1"] })))).toContain(
@@ -163,7 +163,7 @@ test("a lost port that only learns a tag counts against the tenant with that tag
   const deployment = await buildTaggedTenants((fixture) =>
     disconnectBlue(fixture).set("az1.nb", "Logical_Router_Port", "r1-2-ts1", { options }),
   );
-  expect(listFaulty(computeStatus(deployment))).toEqual(["ts1/blue failed", "az1/r1-2 failed"]);
+  expect(listFaulty(computeStatus(deployment))).toEqual(["ts1/blue failed"]);
 });
 
 test("a deleted switch fails the zones, but not the second switch", async () => {

@@ -56,12 +56,16 @@ describe.each(Array.from({ length: ROUNDS }, (_, i) => SEED + i))("with the seed
     ...plan,
     tenants: [a, ...replacement, ...others],
   });
-  const fault = pickRandom(random, TENANT_FAULTS);
+  // With an open filter, the two tenants exchange packets.
+  const fault = pickRandom(
+    random,
+    TENANT_FAULTS.filter((own) => own !== "open-filter"),
+  );
 
   test.each<[string, DeploymentPlan]>([
     ["removing", replaceB()],
     [`breaking (${fault})`, replaceB({ ...b, fault })],
-    ["readdressing", replaceB({ ...b, octet: 10 - b.octet, hubOctet: 77 })],
+    ["readdressing", replaceB({ ...b, octet: a.octet + 1, hubOctet: 77 })],
   ])("%s another tenant changes no answer", async (_title, changed) => {
     const [before, after] = [await buildPlannedDeployment(plan), await buildPlannedDeployment(changed)];
     const expected = observe(before, getSelector(a));
@@ -98,7 +102,14 @@ describe.each(Array.from({ length: ROUNDS }, (_, i) => SEED + i))("with the seed
       const context = JSON.stringify([selector, plan]);
       for (const [command, result] of Object.entries(results))
         expect(listMentioned(result), `${command} ${context}`).toEqual(expected);
-      expect(listMentioned(exportManifest(all, selector).zones), context).toEqual(own.toSorted());
+      expect(
+        listMentioned(
+          Object.values(exportManifest(all, selector).zones ?? {}).map((zone) =>
+            Object.keys(zone?.routers ?? {}),
+          ),
+        ),
+        context,
+      ).toEqual(own.toSorted());
       expect(observe(all, selector).status, context).toEqual(observe(all, getSelector(a)).status);
     }
   });

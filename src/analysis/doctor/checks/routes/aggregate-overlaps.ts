@@ -16,7 +16,7 @@ import type { Route } from "#core/schema/ic-sb";
 import { listContributors } from "#core/sync/reconcilers/index";
 import type { Fix } from "#core/util/problem";
 import type { DomainRows } from "#deployment/domains/domain-rows";
-import { listTransitDomainRows } from "#deployment/domains/domain-rows";
+import { listTenantViews } from "#deployment/domains/tenant-views";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 
 export const aggregateOverlaps = defineCheck({
@@ -29,7 +29,7 @@ export const aggregateOverlaps = defineCheck({
   inChange: { validation: "lost-paths" },
   requires: ["icSb"],
   find: (deployment) =>
-    listTransitDomainRows(deployment).flatMap((domain) => [...findOverlaps(deployment, domain)]),
+    listTenantViews(deployment).flatMap((domain) => [...findOverlaps(deployment, domain)]),
 });
 
 function* findOverlaps(deployment: DeploymentState, domain: DomainRows): Generator<Finding> {

@@ -7,8 +7,8 @@ import { parseVip } from "#core/net/vips";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { getOrCreate } from "#core/util/maps";
 import type { DomainRows } from "#deployment/domains/domain-rows";
-import { listTransitDomainRows } from "#deployment/domains/domain-rows";
 import type { ZoneRouter } from "#deployment/domains/local-parts";
+import { listTenantViews } from "#deployment/domains/tenant-views";
 
 interface AddressClaim {
   readonly zone: string;
@@ -31,7 +31,7 @@ export const duplicateExternalAddress = defineCheck({
   severity: "note",
   title: "two zones use the same NAT address or load balancer VIP",
   requires: [],
-  find: (deployment) => listTransitDomainRows(deployment).flatMap((domain) => [...findConflicts(domain)]),
+  find: (deployment) => listTenantViews(deployment).flatMap((domain) => [...findConflicts(domain)]),
 });
 
 function* findConflicts(domain: DomainRows): Generator<Finding> {

@@ -15,15 +15,17 @@ import {
   isAggregateRoute,
   isDynamicIcRoute,
   isLearnedRoute,
+  networkKey,
   STATIC_ROUTES_BY_NETWORK,
 } from "#core/model/index";
 import { resolveRouteNexthop } from "#core/model/routing/next-hops";
 import type { Route } from "#core/schema/ic-sb";
 import { OVERRIDE_CONNECTED_OPTION, ROUTE_SOURCE_KEY, ROUTE_TAG_KEY } from "#core/schema/keys/index";
+import { groupByKeys, selectDistinct } from "#core/util/group-by";
 import type { DomainRows } from "#deployment/domains/domain-rows";
-import { listTransitDomainRows } from "#deployment/domains/domain-rows";
 import { findRoutingDomain } from "#deployment/domains/routing-domains";
 import { hasTagRules } from "#deployment/domains/shared-transits";
+import { findAdvertisingTenant, listTenantViews } from "#deployment/domains/tenant-views";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 
 export const duplicatePrefix = defineCheck({
@@ -34,12 +36,16 @@ export const duplicatePrefix = defineCheck({
   title: "multiple zones advertise the same prefix",
   requires: ["icSb"],
   find: (deployment) =>
-    listTransitDomainRows(deployment).flatMap((domain) => [...findDuplicates(deployment, domain)]),
+    listTenantViews(deployment).flatMap((domain) => [...findDuplicates(deployment, domain)]),
 });
 
 function* findDuplicates(deployment: DeploymentState, domain: DomainRows): Generator<Finding> {
+  const getSortKey = (route: Route) =>
+    `${getZoneName(deployment, route)} ${formatRouteTenant(deployment, route)}`;
   let found = 0;
-  for (const [network, { routes }] of getAdvertisedNetworks(domain)) {
+  const byNetwork = groupByKeys(domain.listRoutes(), ({ ip_prefix }) => [networkKey(ip_prefix)]);
+  for (const network of getAdvertisedNetworks(domain).keys()) {
+    const routes = selectRivals(deployment, byNetwork.get(network) ?? []);
     // The check `aggregate-overlaps` reports identical aggregates.
     if (routes.length < 2 || routes.every(isAggregateRoute)) continue;
     // Zones that have the same route from their own BGP sessions back each other up.
@@ -47,7 +53,7 @@ function* findDuplicates(deployment: DeploymentState, domain: DomainRows): Gener
     if (isSeparatedByTags(deployment, domain, network, routes)) continue;
     const [first, ...others] = routes
       .filter((route) => !leadsToAdvertiser(deployment, route, routes))
-      .sort((left, right) => (getZoneName(deployment, left) < getZoneName(deployment, right) ? -1 : 1));
+      .sort((left, right) => (getSortKey(left) < getSortKey(right) ? -1 : 1));
     if (first === undefined || others.length === 0) continue;
     found++;
     if (found > MAX_FINDINGS) continue;
@@ -62,10 +68,13 @@ function* findDuplicates(deployment: DeploymentState, domain: DomainRows): Gener
       overriding === undefined
         ? "traffic may reach any of them"
         : `zone ${getZoneName(deployment, overriding)} sets ${OVERRIDE_CONNECTED_OPTION.name}`;
+    const [only, ...more] = new Set(zones);
+    const subject =
+      more.length === 0 ? `several tenants in zone ${only}` : `zones ${[only, ...more].join(" and ")}`;
     yield {
       zone: null,
       ...(overriding && { severity: "note" }),
-      text: `zones ${zones.join(" and ")} advertise the same prefix ${network} on ${formatRouteTenants(deployment, [first, ...others])}: ${effect}`,
+      text: `${subject} advertise the same prefix ${network} on ${formatRouteTenants(deployment, [first, ...others])}: ${effect}`,
       rows: [first, ...others].map(icRouteRef),
       key: [
         formatRouteTenant(deployment, first),
@@ -75,6 +84,13 @@ function* findDuplicates(deployment: DeploymentState, domain: DomainRows): Gener
       fix: [],
     };
   }
+}
+
+/** Keeps one route for each tenant in each zone. */
+function selectRivals(deployment: DeploymentState, routes: readonly Route[]): readonly Route[] {
+  if (routes.length < 2) return routes;
+  const byTenant = groupByKeys(routes, (route) => [findAdvertisingTenant(deployment, route)]);
+  return [...byTenant.values()].flatMap((own) => selectDistinct(own, (route) => route.availability_zone));
 }
 
 /**

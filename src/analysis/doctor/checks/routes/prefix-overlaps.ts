@@ -12,7 +12,7 @@ import type { Finding } from "#analysis/fixes/finding";
 import { icRouteRef, isAggregateRoute } from "#core/model/index";
 import { compareAddresses, formatPrefix, prefixContains } from "#core/net/prefix";
 import type { DomainRows } from "#deployment/domains/domain-rows";
-import { listTransitDomainRows } from "#deployment/domains/domain-rows";
+import { listTenantViews } from "#deployment/domains/tenant-views";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 
 export const prefixOverlaps = defineCheck({
@@ -23,7 +23,7 @@ export const prefixOverlaps = defineCheck({
   title: "a zone advertises a subnet of another zone's prefix",
   requires: ["icSb"],
   find: (deployment) =>
-    listTransitDomainRows(deployment).flatMap((domain) => [...findOverlaps(deployment, domain)]),
+    listTenantViews(deployment).flatMap((domain) => [...findOverlaps(deployment, domain)]),
 });
 
 function* findOverlaps(deployment: DeploymentState, domain: DomainRows): Generator<Finding> {
