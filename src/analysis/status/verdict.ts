@@ -290,7 +290,8 @@ function describeTenantFaults(status: DeploymentStatus): Clause[] {
 function describeSelectedTenants(tenants: readonly TenantStatus[]): Clause[] {
   // Omit a shared transit, because the states of its tenants include its faults.
   const divided = new Set(tenants.map(({ transit }) => transit));
-  const shown = tenants.filter(({ name }) => !divided.has(name));
+  const hubs = new Set(tenants.flatMap(({ kind, transit }) => (kind === "hub-tenant" ? [transit] : [])));
+  const shown = tenants.filter(({ kind, name }) => !(kind === "transit-switch" ? divided : hubs).has(name));
   return HEALTH_STATES.flatMap((state) => {
     const own = shown.filter((tenant) => tenant.state === state);
     if (own.length === 0) return [];
