@@ -445,7 +445,12 @@ function explainInDomains(
       // The overrides apply to other parts of the aggregate, not to the unused addresses.
       routers: isDiscarded ? routers.map((router) => ({ ...router, overrides: [] })) : routers,
       staticPaths,
-      held: network === null || !hasIc ? [] : findHeldRoutes(deployment, domain, network, query),
+      // A trace explains a missing route for each path, and does not need these.
+      get held() {
+        return network === null || !hasIc
+          ? []
+          : withMemoization(deployment, () => findHeldRoutes(deployment, domain, network, query));
+      },
       nearby,
       unattached,
       failedComponents: [...deployment.zones.values()]

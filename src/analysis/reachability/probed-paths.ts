@@ -138,7 +138,9 @@ function* probeDomains(
     // The first destination of a shared result supplies its text, which must not depend on the order of the rows.
     const sorted = groups.toSorted((left, right) => compareNetworks(left.networks[0], right.networks[0]));
     for (const from of groups.filter((group) => group.states.some((state) => state && isSource(state)))) {
-      const stopped = new StoppedPairs((probe) => traceInStates(probe, states));
+      // A result is shared on the basis of its lookups, which are kept only while its source is evaluated.
+      const trace = memoizeByIdentity((probe: Probe) => traceInStates(probe, states));
+      const stopped = new StoppedPairs(trace);
       for (const to of sorted.filter((group) => hasPaths(from, group, states))) {
         if (classifier.space.size > MAX_RETAINED_SETS) classifier = new TrafficClassifier(family);
         // The destinations of a shared result must have their paths in the same states.
@@ -146,7 +148,7 @@ function* probeDomains(
           ([i]) => usesInterconnection(from, to, i) || !findPathEnds(from.states[i], to.states[i]),
         );
         if (canShare && stopped.addDestination(classifier, to)) continue;
-        const pair = probePair(classifier, { transits: listPathTransits(from, to), from, to }, states);
+        const pair = probePair(classifier, { transits: listPathTransits(from, to), from, to }, states, trace);
         pairs.push(canShare ? stopped.addPair(pair) : pair);
         yield;
       }
@@ -186,10 +188,11 @@ export function probePair(
   classifier: TrafficClassifier,
   { transits, from, to }: Pick<ProbedPair, "transits" | "from" | "to">,
   states: readonly IndexedState[],
+  trace = (probe: Probe) => traceInStates(probe, states),
 ): ProbedPair {
   const dependencies: ChassisDependency[][] = [];
   const classes = classifier.classify(from, to, (probe) => {
-    const traced = traceInStates(probe, states);
+    const traced = trace(probe);
     if (states.length === 1) dependencies.push(listChassisDependencies(traced.lookups[0]?.lookups ?? []));
     return traced;
   });

@@ -86,7 +86,6 @@ export class StoppedPairs {
   }
 
   #createTest(classifier: TrafficClassifier, { from, to, classes }: ProbedPair): (to: EndGroup) => boolean {
-    // Pairs do not keep their lookups, because few pairs need them.
     const traces = classes.flatMap(({ probes }) => probes).map((probe) => ({ probe, ...this.#trace(probe) }));
     if (!traces.every(({ result }) => isStopped(result))) return () => false;
     const hasSameLookups = classifier.createLookupTest(from, traces);

@@ -1,10 +1,13 @@
 // Tests the losses that a monitor reads from its file, and those of a renamed zone.
 
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { isLocalPath } from "#analysis/paths/paths";
 import { decodeLosses, encodeLosses } from "#commands/icctl/health/loss-file-format";
 import type { DeploymentState } from "#deployment/state/deployment-state";
+import type { Row } from "#test/harness/analysis/deployment-fixture";
 import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import { setZoneOptions } from "#test/harness/analysis/fixture-mutations";
+import { buildHubFixture, convergeFixture } from "../reachability/hub-fixture.ts";
 import { DAY_MS, Follower, omitDatabases, TIMEOUT_MS } from "./follower.ts";
 import { buildTenants, dropTraffic, followLoss, listFaults } from "./two-tenants.ts";
 
@@ -42,6 +45,25 @@ test("a restart does not confirm a loss that has not lasted for the timeout", as
   const before = new Follower(buildTenants()).change(lost).advance(TIMEOUT_MS / 2);
   expect((await restart(before, lost)).losses).toEqual([]);
   expect((await restart(before.advance(TIMEOUT_MS / 2), lost)).losses).toEqual(["IC0655 az1"]);
+});
+
+test("a local loss is restored only if it was recorded, as it is not by a release without local paths", async () => {
+  const build = async (policies: Row[]) => {
+    const routers = {
+      1: [{ networks: ["10.1.1.1/24"], policies }, { networks: ["10.2.1.1/24"] }],
+      2: [{ networks: ["10.9.0.1/24"] }],
+    };
+    return (await convergeFixture(buildHubFixture(routers))).getState();
+  };
+  const [working, lost] = [await build([]), await build([{ priority: 1, match: "ip4", action: "drop" }])];
+  const records = listRecords(new Follower(working).change(lost).advance(TIMEOUT_MS));
+  const countLocal = (losses: typeof records.losses) =>
+    new Follower(lost, [], { ...records, losses })
+      .advance(TIMEOUT_MS)
+      .report.health.lostPaths.filter(isLocalPath).length;
+  expect([records.losses, records.losses.filter((loss) => !isLocalPath(loss))].map(countLocal)).toEqual([
+    2, 0,
+  ]);
 });
 
 test("a mute applies to a restored loss", async () => {

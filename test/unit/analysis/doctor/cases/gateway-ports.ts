@@ -7,6 +7,7 @@ import { addVms } from "../../trace/fixtures.ts";
 import { PlatformFixture } from "../platform-fixtures.ts";
 import type { CheckCase } from "./mutations.ts";
 import { nbUuid } from "./mutations.ts";
+import { addHosts } from "./ports.ts";
 
 const setGateway = (port: string, chassis: string) => (fixture: DeploymentFixture) =>
   fixture
@@ -26,6 +27,61 @@ const addHypervisor = (fixture: DeploymentFixture) =>
   )(fixture)
     .add("az1.sb", "Encap", { _uuid: "hv", type: "geneve", ip: "10.255.0.8", chassis_name: "hv" })
     .add("az1.sb", "Chassis", { name: "hv", encaps: ["hv"] });
+
+/** Adds the router blue to ts1 in az1, with a port on `gateway`. Static routes connect it to lr1. */
+const addLocalRouter = (gateway: string) => (fixture: DeploymentFixture) => {
+  addChassis("gw3", "registered")(addHosts(fixture));
+  const [mac, network, link] = ["aa:aa:aa:aa:bb:01", "169.254.100.9/24", "ts1-blue"];
+  const options = { "requested-tnl-key": "9" };
+  const binding = { logical_port: link, datapath: "ts1", tunnel_key: 9 };
+  const addRoute = (router: string, ip_prefix: string, nexthop: string) =>
+    fixture.append("az1.nb", ["Logical_Router", router, "static_routes"], "Logical_Router_Static_Route", {
+      ip_prefix,
+      nexthop,
+    });
+  fixture
+    .add("az1.nb", "Gateway_Chassis", { name: "blue", chassis_name: gateway })
+    .add(
+      "az1.nb",
+      "Logical_Router_Port",
+      { name: "blue-ts1", mac, networks: [network], gateway_chassis: ["blue"] },
+      { name: "blue-ls", mac: "aa:aa:aa:aa:bb:02", networks: ["10.0.8.1/24"] },
+    )
+    .add("az1.nb", "Logical_Router", { name: "blue", ports: ["blue-ts1", "blue-ls"] })
+    .add("az1.nb", "Logical_Switch_Port", {
+      name: "ls-blue",
+      type: "router",
+      addresses: ["router"],
+      options: { "router-port": "blue-ls" },
+    })
+    .add("az1.nb", "Logical_Switch", { name: "blue-ls", ports: ["ls-blue"] })
+    .append("az1.nb", ["Logical_Switch", "ts1", "ports"], "Logical_Switch_Port", {
+      name: link,
+      type: "router",
+      addresses: ["router"],
+      options: { ...options, "router-port": "blue-ts1" },
+    })
+    .add(
+      "az1.sb",
+      "Datapath_Binding",
+      { _uuid: "blue", tunnel_key: 41, nb_uuid: nbUuid("Logical_Router", "blue") },
+      { _uuid: "blue-ls", tunnel_key: 42, nb_uuid: nbUuid("Logical_Switch", "blue-ls") },
+    )
+    .add(
+      "az1.sb",
+      "Port_Binding",
+      { ...binding, type: "patch", options: { peer: "blue-ts1" } },
+      {
+        logical_port: "cr-blue-ts1",
+        type: "chassisredirect",
+        datapath: "blue",
+        tunnel_key: 2,
+        chassis: gateway,
+      },
+    );
+  addRoute("blue", "10.0.1.0/24", "169.254.100.1");
+  addRoute("lr1", "10.0.8.0/24", "169.254.100.9");
+};
 
 const addTwoGateways = (fixture: DeploymentFixture) =>
   setGateway("lr1-ls1", "gw1")(setGateway("lr1-ts1", "gw1")(fixture));
@@ -193,5 +249,13 @@ export const GATEWAY_PORT_CASES: readonly CheckCase[] = [
     fix: [],
     nearMiss: addVlanNetwork("public:br-ex,tenants:br-vlan"),
     nearMissFindings: ["IC0209 error"],
+  },
+  {
+    code: "IC0428",
+    mutate: addLocalRouter("gw3"),
+    findings: ["IC0206 warning", "IC0428 warning"],
+    fix: ["az1: ovn-nbctl list Logical_Router_Port lr1-ts1"],
+    nearMiss: addLocalRouter("gw1"),
+    nearMissFindings: ["IC0206 warning"],
   },
 ];
