@@ -745,10 +745,12 @@ test.each<[string, Step[], Step, string[]]>([
 test.each<[string, Step, string[][]]>([
   ["attaching a tenant", attach("gray", ONLY_SERVICE, "gray"), [["az1/red", "az1/gray"]]],
   ["removing a filter", setOptions("green"), []],
-])("%s traces no pair of two other tenants of one zone", async (_, change, expected) => {
+])("%s connects no two other tenants of one zone", async (_, change, expected) => {
   const before = await buildHub([SERVICE, RED, BLUE, GREEN, HAIRPIN]);
   const { routed } = predictReachability(before, await applySteps(before, [change]));
-  const local = routed.filter(({ from, to }) => from.zone === "az1" && to.zone === "az1");
+  const local = routed.filter(
+    ({ from, to, wasDelivered }) => !wasDelivered && from.zone === "az1" && to.zone === "az1",
+  );
   expect(local.map(({ from, to }) => [from.label, to.label])).toEqual(expected);
 });
 
