@@ -71,8 +71,8 @@ function isFilter({ reason }: RuleResult): boolean {
 function assessFix(deployment: DeploymentState, zone: string, check: RuleResult): RuleResult {
   const { fix, ...rest } = check;
   // Our own commands validate their change.
-  if (fix?.admits === undefined || fix.key === null || fix.command[0] !== "ovn-nbctl") return check;
-  const { refusal, condition } = assessOpening(deployment, { ...fix, key: fix.key, zone });
+  if (fix?.command[0] !== "ovn-nbctl") return check;
+  const { refusal, condition } = assessOpening(deployment, { ...fix, key: fix.key ?? fix.column, zone });
   if (refusal !== undefined) return { ...rest, fixWithheld: refusal };
   return condition === undefined ? check : { ...rest, fix: { ...fix, condition } };
 }

@@ -52,6 +52,7 @@ export interface OptionChange {
   readonly zone: string;
   readonly table: string;
   readonly uuid: string;
+  /** The name of the option, or `enabled` for that column. */
   readonly key: string;
   /** null to remove the option. */
   readonly value: string | null;
@@ -120,7 +121,7 @@ function* listOpenings(deployment: DeploymentState, change: OptionChange): Gener
   const { zone, table, uuid, key, value } = change;
   const isChanged = (port: Member) =>
     port.zone === zone && (table === "NB_Global" || port.router === uuid || port.routerPort?._uuid === uuid);
-  const advertises = key.includes("-adv") || TWO_WAY_LISTS.includes(key);
+  const advertises = key.includes("-adv") || TWO_WAY_LISTS.includes(key) || key === "enabled";
   const learns = !key.includes("-adv");
   const entries = parsePrefixList(value ?? "");
   const isLifted = ({ reason, decidedBy }: RouteRejection, { prefix, tag }: Offer) => {
