@@ -61,7 +61,12 @@ import type { Redistribution } from "../routing/redistribution.ts";
 import { findRedistribution } from "../routing/redistribution.ts";
 import type { RelatedAggregate } from "./aggregates.ts";
 import { checkLongestMatch, evaluateSuppressingAggregates, findRelatedAggregate } from "./aggregates.ts";
-import { adviseOnFilters, isExpectedLearner } from "./filter-advice.ts";
+import {
+  adviseOnFilters,
+  isExpectedLearner,
+  isFilteredAsIntended,
+  markPrivateNetworks,
+} from "./filter-advice.ts";
 import { isTransitRoute, omitUnrelatedFixes } from "./path-advice.ts";
 import type { NearbyPrefix } from "./prefix-lookup.ts";
 import {
@@ -591,7 +596,7 @@ function buildRoutePaths(
   selection: TenantSelection | null = null,
 ): RoutePath[] {
   const isNamed = to?.router != null;
-  return offers
+  const paths = offers
     .filter(
       ({ advertisement: { zone, router, transitSwitch } }) =>
         matchesSelector(from, zone, router) && (over === undefined || transitSwitch === over),
@@ -611,6 +616,12 @@ function buildRoutePaths(
         learnResults: advised.learnResults.filter((result) => isNamed || isExpectedLearner(result)),
       };
     });
+  if (to === null) return markPrivateNetworks(deployment, paths);
+  // The private switches of a separate tenant are irrelevant next to the filter that separates it.
+  const isSeparated = paths.some(({ learnResults }) => learnResults.some(isFilteredAsIntended));
+  const isAttached = ({ learnResults }: RoutePath) =>
+    learnResults.length === 0 || learnResults.some(({ port }) => port !== null);
+  return isSeparated ? paths.filter(isAttached) : paths;
 }
 
 /** Builds the paths of the aggregates that carry the traffic for `network` instead of the suppressed paths. */

@@ -9,7 +9,10 @@ import type { Route } from "#core/schema/ic-sb";
 import type { RouterMember } from "#deployment/domains/routing-domains";
 import { isForeignRoute } from "#deployment/domains/tenant-domains";
 import { isMeantToReach } from "#deployment/domains/tenant-intent";
+import { listTenantRoutes } from "#deployment/domains/tenant-routes";
+import { findTenant, findTransitTenants } from "#deployment/domains/tenants";
 import type { DeploymentState } from "#deployment/state/deployment-state";
+import type { RoutePath } from "./explain.ts";
 import type { AdvertiseResult } from "./rules/advertise-results.ts";
 import type { LearnResult } from "./rules/learn-results.ts";
 import type { RuleResult } from "./rules/rule-results.ts";
@@ -40,11 +43,9 @@ export function adviseOnFilters<T extends Propagation>(deployment: DeploymentSta
     const isUnwanted = learners.length > 0 && learners.every(isSeparate);
     // A router without a port may be separate only because it is not attached yet.
     const isIntended = isUnwanted && learners.some(({ port }) => port !== null);
-    const checks = result.checks.map((check): RuleResult => {
-      if (!isUnwanted) return assessFix(deployment, result.zone, check);
-      const { fix: _fix, ...rest } = check;
-      return isIntended && isFilter(check) ? { ...rest, fixWithheld: "intended" } : rest;
-    });
+    const checks = result.checks.map((check) =>
+      isUnwanted ? withholdFix(check, isIntended) : assessFix(deployment, result.zone, check),
+    );
     return { ...result, checks };
   };
   return {
@@ -62,6 +63,40 @@ export function isFilteredAsIntended({ checks }: Pick<LearnResult, "checks">): b
 /** Checks whether a result is shown for a router that the query does not name. */
 export function isExpectedLearner(result: LearnResult): boolean {
   return result.learned !== null || !isFilteredAsIntended(result);
+}
+
+/**
+ * Marks the filter that keeps a private network off a shared transit as intended. A network is private if its router
+ * advertises it on a private switch, advertises other routes on the shared one, and only other tenants are there.
+ */
+export function markPrivateNetworks(deployment: DeploymentState, paths: readonly RoutePath[]): RoutePath[] {
+  const isPrivate = (path: RoutePath) => {
+    const transit = findTransitTenants(deployment, path.transitSwitch ?? "");
+    if (transit === null || path.advertised !== null) return false;
+    const [own] = findRouters(deployment, path).flatMap(({ uuid }) => transit.portsByRouter.get(uuid) ?? []);
+    const isOwnTenant = (learner: LearnResult) =>
+      findRouters(deployment, learner).some((router) => findTenant(deployment, router) === own?.tenant);
+    return (
+      own !== undefined &&
+      paths.some(
+        ({ source, advertised, transitSwitch }) =>
+          source.uuid === path.source.uuid &&
+          advertised !== null &&
+          own.tenant.privateTransits.includes(transitSwitch ?? ""),
+      ) &&
+      listTenantRoutes(deployment, transit.name, [own.tenantName]).length > 0 &&
+      !path.learnResults.some(isOwnTenant)
+    );
+  };
+  return paths.map((path) =>
+    path.checks.some(isFilter) && isPrivate(path)
+      ? { ...path, checks: path.checks.map((check) => withholdFix(check, true)), learnResults: [] }
+      : path,
+  );
+}
+
+function withholdFix({ fix: _fix, ...check }: RuleResult, isIntended: boolean): RuleResult {
+  return isIntended && isFilter(check) ? { ...check, fixWithheld: "intended" } : check;
 }
 
 function isFilter({ reason }: RuleResult): boolean {

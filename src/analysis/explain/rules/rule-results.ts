@@ -29,7 +29,7 @@ export interface RuleResult {
   readonly fix?: RouteFix;
   /**
    * Why a filter has no `fix`:
-   * - `intended`: the routers are not meant to reach each other.
+   * - `intended`: the routers are not meant to reach each other, or the filter keeps a private network off a hub.
    * - `opens-tenant`: the change would admit a route between routers that are not meant to reach each other.
    * - `violates-assertion`: the change would admit a route for traffic that an `unreachable` assertion forbids.
    */

@@ -127,6 +127,13 @@ describe("with overlapping networks in two tenants", async () => {
     expect(JSON.stringify(found)).not.toMatch(/blue|\/25/);
   });
 
+  test("a private network is healthy, unless the query asks for it at the service", () => {
+    const query = { text: "192.168.1.0/24", from: null };
+    const found = explainRoute(red, { ...query, to: null });
+    expect([found.verdict, JSON.stringify(found).includes("ovn-nbctl")]).toEqual(["learned", false]);
+    expect(explainRoute(red, { ...query, to: { zone: "az2", router: "svc" } }).verdict).toBe("rejected");
+  });
+
   test("an explanation for one tenant answers a question that names the other", () => {
     const to = { zone: "az2", router: "blue2" };
     const [found] = explainRouteInTenants(red, { text: "10.1.0.0/24", from: null, to });
