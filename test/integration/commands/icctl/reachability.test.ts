@@ -98,6 +98,9 @@ test("a fault and a filter affect only their own tenant, live and in a snapshot"
     az1   0          1       1        broken: az2
     az2   0          1       1        broken: az1
 
+    1 path open one way: requests arrive, but get no reply
+      az2/lr1 10.0.2.0/24 to az1/lr1 10.0.1.0/24
+
     2 paths broken: in az2, port lr2-ts2 of router lr2 on ts2: not claimed by any gateway chassis, so other zones cannot reach it
       az1/lr2 10.0.1.0/24 to az2/lr2 10.0.2.0/24
       az2/lr2 10.0.2.0/24 to az1/lr2 10.0.1.0/24
@@ -160,7 +163,7 @@ test("tenants with equal private prefixes can attach to a hub, and a deleted por
   await settled();
   expect(await runOvnIc(sandbox, "reachability")).toMatchObject({
     status: 0,
-    stdout: expect.stringMatching(/^No broken paths: 4 reachable, 2 blocked, 2 not connected\./),
+    stdout: expect.stringMatching(/^No broken paths: 4 reachable, 4 blocked, 4 not connected\./),
   });
 
   await nbctl("az2", "--wait=sb", "lsp-del", "ts2-az2");

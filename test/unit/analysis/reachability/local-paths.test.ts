@@ -6,8 +6,10 @@ import { deliversAny } from "#analysis/paths/total-loss";
 import { analyzeReachability, compareReachability, predictReachability } from "#analysis/reachability/index";
 import { CREATOR_KEY, SHARED_TRANSIT_KEY } from "#core/schema/keys/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
+import { planChange } from "#operations/pipeline/index";
 import type { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 import { expectPathsOfEveryPair } from "#test/harness/analysis/every-pair";
+import { listEditsBetween } from "#test/unit/operations/pipeline/state-edits";
 import type { HubRouter } from "./hub-fixture.ts";
 import { buildHubFixture, convergeFixture } from "./hub-fixture.ts";
 import { generateHubStates } from "./random-hubs.ts";
@@ -256,14 +258,54 @@ function placeSecondPort(preferred: string, active: string): DeploymentFixture {
     .set("az1.sb", "Port_Binding", "cr-r1-2-ts1", { chassis: active });
 }
 
+/** Makes ts1 a hub, and r1-2 its service. */
+function makeService(fixture: DeploymentFixture): DeploymentFixture {
+  const owner = { [CREATOR_KEY.name]: "hub" };
+  return fixture
+    .set("ic.nb", "Transit_Switch", "ts1", { external_ids: { ...owner, [SHARED_TRANSIT_KEY.name]: "true" } })
+    .set("az1.nb", "Logical_Switch_Port", "ts1-r1-2", { external_ids: owner });
+}
+
+/** Plans a change of the fixture, and returns how the plan judges IC0428. */
+async function judgeChange(
+  fixture: DeploymentFixture,
+  change: () => unknown,
+  request = {},
+): Promise<string[]> {
+  const [rows, converged] = [new DeploymentState(fixture.dumps), await converge(fixture)];
+  change();
+  const edits = listEditsBetween(rows, new DeploymentState(fixture.dumps));
+  const { errors, warnings } = await planChange(converged, { edits, ...request });
+  return Object.entries({ refused: errors, warned: warnings }).flatMap(([verdict, problems]) =>
+    problems.some(({ code }) => code === "IC0428") ? verdict : [],
+  );
+}
+
+test.each([
+  ["warned", "a router of a mesh", (fixture: DeploymentFixture) => fixture],
+  ["refused", "a service", makeService],
+])("a new path between differing gateways is %s if it leads to %s", async (verdict, _, prepare) => {
+  const fixture = prepare(placeSecondPort("gw3", "gw3"));
+  const setFilter = (value: string) =>
+    fixture.set("az1.nb", "Logical_Router_Port", "r1-1-ts1", { options: { "ic-route-filter-learn": value } });
+  setFilter("10.9.0.0/16");
+  expect(await judgeChange(fixture, () => setFilter("10.0.0.0/8"))).toEqual([verdict]);
+});
+
+test.each([
+  ["refused", "an edit", {}],
+  ["warned", "a drain", { gatewayDrain: {} }],
+])("the move of one port of a working path is %s in %s", async (verdict, _, request) => {
+  const fixture = makeService(placeSecondPort("gw1", "gw1"));
+  const move = () => fixture.set("az1.nb", "Gateway_Chassis", "r1-2-ts1", { chassis_name: "gw3" });
+  expect(await judgeChange(fixture, move, request)).toEqual([verdict]);
+});
+
 test("differing gateways are one warning, and an error on the path to a hub's service", async () => {
   const fixture = placeSecondPort("gw3", "gw3");
   const state = await converge(fixture);
   expect(listFindings(state)).toEqual(["IC0428 warning r1-2-ts1"]);
-  const owner = { [CREATOR_KEY.name]: "hub" };
-  fixture
-    .set("ic.nb", "Transit_Switch", "ts1", { external_ids: { ...owner, [SHARED_TRANSIT_KEY.name]: "true" } })
-    .set("az1.nb", "Logical_Switch_Port", "ts1-r1-2", { external_ids: owner });
+  makeService(fixture);
   expect(listFindings(await converge(fixture))).toEqual(["IC0428 error r1-1-ts1"]);
 });
 
