@@ -82,27 +82,30 @@ export function summarizeTenantReach(
   ];
   const describe = (own: typeof pairs | undefined, other: "from" | "to") =>
     (own ?? [])
-      .map((pair) => ({ tenant: listNames(pair[other])[0] ?? "", ...pair.link }))
+      .map((pair) => ({ tenant: listTenantNames(pair[other])[0] ?? "", ...pair.link }))
       .sort((a, b) => compareNatural(a.tenant, b.tenant));
   return listTenants(deployment)
     .filter(isShown)
     .map((tenant) => ({
-      name: listNames(tenant)[0] ?? "",
-      names: listNames(tenant),
+      name: listTenantNames(tenant)[0] ?? "",
+      names: listTenantNames(tenant),
       reaches: describe(bySource.get(tenant), "to"),
       reachedBy: describe(byDestination.get(tenant), "from"),
     }))
     .sort((a, b) => compareNatural(a.name, b.name));
 }
 
-const listNames = memoizeByIdentity(({ privateTransits, ports, parts }: Tenant): readonly string[] => {
-  const names = new Set([
-    ...privateTransits,
-    ...ports.map(({ tenantName }) => tenantName).sort(compareNatural),
-  ]);
-  // A switch can be linked to a hub without a router port.
-  return names.size > 0 ? [...names] : parts.flatMap(listTransits);
-});
+/** Lists the names of a tenant; see `TenantReach.names`. */
+export const listTenantNames = memoizeByIdentity(
+  ({ privateTransits, ports, parts }: Tenant): readonly string[] => {
+    const names = new Set([
+      ...privateTransits,
+      ...ports.map(({ tenantName }) => tenantName).sort(compareNatural),
+    ]);
+    // A switch can be linked to a hub without a router port.
+    return names.size > 0 ? [...names] : parts.flatMap(listTransits);
+  },
+);
 
 /** Returns null if the configuration stops all requests. */
 function findLinkState(group: PathGroup): TenantLink["state"] | null {

@@ -30,6 +30,7 @@ import type {
 } from "./model.ts";
 import { indexTransitStates } from "./model.ts";
 import { buildTransitRoutes } from "./routes.ts";
+import { addTenantLinks } from "./tenant-links.ts";
 import { buildTenants } from "./tenants.ts";
 import { buildTransits } from "./transits.ts";
 import type { SelectedResults } from "./zone-selection.ts";
@@ -79,7 +80,10 @@ export function assembleTopology(
       const fault = faults.get(`transit-${transit.kind} ${transit.name}`);
       return fault === undefined ? transit : { ...transit, fault };
     });
-  const { destinations, prefixLists } = buildDestinations(deployment, paths);
+  const tenantNames = new Set(status.transits.map(({ name }) => name));
+  const isShown = (names: readonly string[]) =>
+    selection === null || names.some((name) => tenantNames.has(name));
+  const { destinations, prefixLists } = buildDestinations(deployment, paths, isShown);
   const tenants = buildTenants(deployment, status, { transits, destinations }, findingIndex);
   const shown = selectShownStatus(deployment, status);
   const judged = { ...status, zones: shown.zones };
@@ -89,10 +93,7 @@ export function assembleTopology(
     ...summarizeZone(status, zone, transits, causes),
   }));
   const { routes, ruleChains } = buildTransitRoutes(deployment, allTransits, hasPort);
-  const tenantNames = new Set(tenants.map(({ name }) => name));
-  const networks = listTenantNetworks(deployment).filter(
-    (network) => selection === null || network.tenants.some((name) => tenantNames.has(name)),
-  );
+  const networks = listTenantNetworks(deployment).filter((network) => isShown(network.tenants));
   const timestamps = [...iterateDumps(deployment.dumps)].map(([, dump]) => dump.timestamp).sort();
   return {
     state: shown.state,
@@ -105,7 +106,7 @@ export function assembleTopology(
     ...(status.ic.impact && { impact: status.ic.impact }),
     nextSteps: listNextSteps(judged),
     ...arrangeTopology(zones, transits, indexTransitStates(tenants)),
-    tenants,
+    tenants: addTenantLinks(deployment, tenants, allPaths, selectedZones),
     ruleChains,
     routes: routes.toSorted(byPrefix),
     networks,

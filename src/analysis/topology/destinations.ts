@@ -21,21 +21,31 @@ interface DescribedPaths extends PathGroup {
   readonly cause: string | null;
 }
 
-/** Paths with the names of the tenants that have them, and of the tenant at which they end. */
+/** Paths with the names of the tenants that have them, and of the tenant at each end. */
 interface LabeledPaths extends DescribedPaths {
   readonly labels: PathTenants;
+  readonly sourceTenants: readonly string[];
   readonly destinationTenants: readonly string[];
 }
 
-/** Arranges the paths by destination, so that a large class of networks is listed only once. */
+/**
+ * Arranges the paths by destination, so that a large class of networks is listed only once.
+ *
+ * @param isShown selects tenants by their names. A leak to another tenant is omitted, because it has that tenant's networks.
+ */
 export function buildDestinations(
   deployment: DeploymentState,
   paths: readonly PathGroup[],
+  isShown: (names: readonly string[]) => boolean = () => true,
 ): Pick<Topology, "destinations" | "prefixLists"> {
   const groups = sortPathSets(paths)
     .flatMap(splitWithCause)
     .flatMap((group) => splitByRouterId(deployment, group))
-    .map((group) => addTenants(deployment, group));
+    .map((group) => addTenants(deployment, group))
+    .filter(
+      ({ labels, sourceTenants, destinationTenants }) =>
+        !labels.isUnintended || (isShown(sourceTenants) && isShown(destinationTenants)),
+    );
   const byNetworks = groupByKeys(groups, ({ destinations, destinationTenants }) => [
     getListKey(destinations, destinationTenants),
   ]);
@@ -62,6 +72,7 @@ function addTenants(deployment: DeploymentState, group: DescribedPaths): Labeled
   return {
     ...group,
     labels: namePathTenants(deployment, group.transits, [from, to]),
+    sourceTenants: from.flatMap(({ names }) => names),
     destinationTenants: [...new Set(to.flatMap(({ names }) => names))],
   };
 }

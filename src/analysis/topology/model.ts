@@ -5,6 +5,7 @@ import type { UnavailableDatabase } from "#deployment/state/deployment-state";
 import type { DoctorFinding } from "../doctor/index.ts";
 import type { RouteState, RuleResult } from "../explain/index.ts";
 import type { PathNetwork, PathVerdict } from "../paths/paths.ts";
+import type { TenantLink, TenantReach } from "../paths/tenant-reach.ts";
 import type { TenantNetwork } from "../reachability/index.ts";
 import type { HealthState, StageResult, StatusReport } from "../status/health.ts";
 import type { NextStep } from "../status/next-steps.ts";
@@ -128,6 +129,8 @@ export interface TopologyTenant extends TopologyElement {
   readonly ports?: readonly string[];
   /** The names of the tenants that it is meant to reach, including its own. Absent unless it uses a shared transit. */
   readonly partners?: readonly string[];
+  /** The tenant's row in `reachability --by-tenant`. Absent unless it uses a shared transit. */
+  readonly reach?: Pick<TenantReach, "reaches" | "reachedBy">;
   /** The verdict of a shared transit includes the tenants that are named after it. */
   readonly verdict: DeploymentVerdict;
   readonly causes: readonly TopologyCause[];
@@ -275,6 +278,7 @@ export type {
   RouteState,
   RuleResult,
   StageResult,
+  TenantLink,
   TenantNetwork,
 };
 

@@ -4,16 +4,13 @@
  */
 
 import { memoizeByIdentity } from "#core/model/index";
-import { networkKey } from "#core/net/prefix";
-import { groupByKeys } from "#core/util/group-by";
 import { listNearestTransits } from "#deployment/domains/local-parts";
 import type { RouterMember } from "#deployment/domains/routing-domains";
 import { findSharedTransit } from "#deployment/domains/shared-transits";
-import { listMemberTenantPorts } from "#deployment/domains/tenant-domains";
+import { listMemberTenantPorts, listNetworkTenants } from "#deployment/domains/tenant-domains";
 import { listPartnerTenants, toRouter } from "#deployment/domains/tenant-intent";
 import type { Tenant, TenantPort } from "#deployment/domains/tenants";
-import { findRouteTenant, findTenant, listTenantPorts } from "#deployment/domains/tenants";
-import { findZoneByUuid } from "#deployment/ports/resolved-ports";
+import { findTenant } from "#deployment/domains/tenants";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { PathNetwork } from "../paths/paths.ts";
 import type { RouterIdentity, TopologySource } from "./model.ts";
@@ -33,11 +30,6 @@ export function listPortTenantNames(deployment: DeploymentState, port: TenantPor
   return [...new Set([port.tenantName, ...own])];
 }
 
-/** Lists all names of a tenant. */
-export function listTenantNames({ privateTransits, ports }: Tenant): string[] {
-  return [...new Set([...privateTransits, ...ports.map(({ tenantName }) => tenantName)])];
-}
-
 /**
  * Lists the tenants that can have one end of some paths. There are several only if neither the router's name nor the
  * prefix identifies it. The list is empty unless the tenant uses a shared transit.
@@ -50,12 +42,10 @@ export function listEndTenants(
   const { zone, router: name, routerId } = end;
   if (end.switch !== undefined) return [];
   if (name === null)
-    return (groupRoutes(deployment).get(end.prefix) ?? [])
-      .filter((route) => transits.includes(route.transit_switch))
-      .filter((route) => findZoneByUuid(deployment, route.availability_zone)?.name === zone)
-      .flatMap((route) => findRouteTenant(deployment, route) ?? [])
-      .flatMap((share) => listTenantPorts(deployment, share).slice(0, 1))
-      .map(({ tenant, tenantName }) => ({ tenant, names: [tenantName] }));
+    return listNetworkTenants(deployment, [end], transits).map((tenant) => ({
+      tenant,
+      names: tenant.ports.flatMap((port) => (port.zone === zone ? port.tenantName : [])),
+    }));
   const named = deployment.loadedZones.get(zone)?.view.nb.Logical_Router.index("name").find(name) ?? [];
   return (routerId === undefined ? named.map(({ _uuid }) => _uuid) : [routerId]).flatMap((uuid) => {
     const router = { kind: "router", zone, uuid } as const;
@@ -87,10 +77,6 @@ export function namePathTenants(
 
 const getPartners = memoizeByIdentity((deployment: DeploymentState) =>
   memoizeByIdentity((tenant: Tenant) => new Set(listPartnerTenants(deployment, tenant))),
-);
-
-const groupRoutes = memoizeByIdentity(({ ic }: DeploymentState) =>
-  groupByKeys(ic.icSb.Route, ({ ip_prefix }) => [networkKey(ip_prefix)]),
 );
 
 function listPrivateTransits(deployment: DeploymentState, router: RouterMember): string[] {

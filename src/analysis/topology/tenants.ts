@@ -5,13 +5,13 @@ import { findTenant, listTenantPorts } from "#deployment/domains/tenants";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { PathCounts } from "../paths/summary.ts";
 import { countByVerdict } from "../paths/summary.ts";
+import { listTenantNames } from "../paths/tenant-reach.ts";
 import type { DeploymentStatus, TenantStatus } from "../status/health.ts";
 import { HEALTH_STATES } from "../status/health.ts";
 import { listNextSteps } from "../status/next-steps.ts";
 import { summarizeTenants } from "../status/verdict.ts";
 import type { FindingIndex } from "./finding-index.ts";
 import type { PathVerdict, Topology, TopologyTenant } from "./model.ts";
-import { listTenantNames } from "./tenant-names.ts";
 
 /** Describes each transit datapath and each tenant of a shared transit, sorted by name. */
 export function buildTenants(

@@ -9,9 +9,7 @@ export function renderNameList(items: readonly Child[], limit = MAX_LISTED_NAMES
   if (items.length <= limit) return h("span", {}, ...shown);
   const button = h("button", { type: "button", class: "inline" }, `and ${items.length - limit} more`);
   const end = h("span", {}, " ", button);
-  button.addEventListener("click", (event) => {
-    // The list can be in the summary of a `details` element, which must not toggle.
-    event.preventDefault();
+  button.addEventListener("click", () => {
     const rest = h("span", { tabindex: -1 }, ...separate(items.slice(limit)));
     end.replaceWith(rest);
     rest.focus();

@@ -36,7 +36,7 @@ export function withdrawVerdicts(topology: Topology, reason: string): Topology {
     uncheckedReasons: [reason],
     zones: topology.zones.map((zone) => withdrawZone(zone, reason)),
     transits: topology.transits.map(({ fault: _, ...transit }) => transit),
-    tenants: topology.tenants.map((tenant) => ({
+    tenants: topology.tenants.map(({ reach: _, ...tenant }) => ({
       ...tenant,
       verdict: { state: "unknown", text: `Status of ${tenant.name} unknown: ${reason}` },
       causes: [],

@@ -144,6 +144,15 @@ export class TopologyIndex {
     );
   }
 
+  /** Lists the names of a router's tenant. The list can be empty if it uses no shared transit. */
+  getRouterTenants(zone: string, router: string): string[] {
+    const ends = this.topology.destinations.filter(
+      (end) => end.zone === zone && getRouterReference(end) === router,
+    );
+    const ports = this.getPorts(zone, router).map(({ port }) => port);
+    return [...ports, ...ends].flatMap(({ tenants }) => tenants ?? []);
+  }
+
   /** Returns the paths that start or end at a router, except those that belong only to a shared transit. */
   getRouterPaths(zone: string, router: string): TopologyDestination[] {
     const isOwn = (end: ZoneRouter) => end.zone === zone && getRouterReference(end) === router;

@@ -6,6 +6,7 @@ import { renderPortTable } from "../components/port-table.ts";
 import { describeVerdicts, renderPathTable } from "../components/reachability.ts";
 import { renderIncomingRoutes, renderOutgoingRoutes } from "../components/route-table.ts";
 import { renderHtmlTable } from "../components/table.ts";
+import { renderLeakWarning } from "../components/tenant-reach.ts";
 import { countVerdicts } from "../model/paths.ts";
 import type { TopologyIndex, ZoneRouter } from "../model/topology-index.ts";
 import { formatRouterName, getTransitLocation } from "../model/topology-index.ts";
@@ -37,6 +38,7 @@ export function buildRouterView(index: TopologyIndex, zone: string, router: stri
     facts: [
       first === undefined ? renderTransitLinks(index, paths) : formatQuantity(ports.length, "port"),
       ...describeVerdicts(countVerdicts(paths)),
+      ...renderLeakWarning(index, index.getRouterTenants(zone, router)),
     ],
     diagram: createPortDiagram(index, ports, name),
     sections: [

@@ -4,6 +4,7 @@ import { renderCommand } from "../components/command.ts";
 import { renderLink } from "../components/link.ts";
 import { renderPrefixHealth } from "../components/prefix-health.ts";
 import { renderPathTable } from "../components/reachability.ts";
+import { renderLeakWarning } from "../components/tenant-reach.ts";
 import { formatOwner, getOwnerName, NetworkIndex } from "../model/networks.ts";
 import { getRouteTenant } from "../model/tenants.ts";
 import type { TopologyIndex } from "../model/topology-index.ts";
@@ -34,6 +35,7 @@ export function buildNetworkView(index: TopologyIndex, target: NetworkLocation):
       `on ${formatOwner(network)}`,
       ...tenants.map((own) => renderLink(getTransitLocation(own), `${own.name} (${own.verdict.state})`)),
       renderPrefixHealth(networks.getHealth(network.tenants, paths)),
+      ...renderLeakWarning(index, network.tenants),
       ...renderOtherTenantsLink(index, networks, network.prefix),
     ],
     diagram,

@@ -5,6 +5,7 @@ import { renderTransitTable, renderZoneTable } from "../components/overview-tabl
 import { renderReachabilityMatrix } from "../components/reachability.ts";
 import { renderSummary } from "../components/summary.ts";
 import { TableMatrix } from "../components/table-matrix.ts";
+import { renderLeakWarning } from "../components/tenant-reach.ts";
 import { CanvasMatrix } from "../draw/canvas-matrix.ts";
 import type { Diagram } from "../draw/diagram.ts";
 import { NARROW_SCREEN } from "../draw/diagram.ts";
@@ -33,7 +34,7 @@ function createMatrixDiagram(index: TopologyIndex): Diagram {
 }
 
 export function buildOverview(index: TopologyIndex): WebView {
-  const { verdict, zones, transits, routes, findings, unavailable } = index.topology;
+  const { verdict, zones, transits, tenants, routes, findings, unavailable } = index.topology;
   const switches = transits.filter((transit) => transit.kind === "switch").length;
   const routers = transits.filter((transit) => transit.kind === "router").length;
   const count = findings.filter(({ severity }) => severity !== "note").length;
@@ -54,6 +55,10 @@ export function buildOverview(index: TopologyIndex): WebView {
       ...(count === 0
         ? []
         : [renderLink({ view: "findings", code: null }, formatQuantity(count, "finding"))]),
+      ...renderLeakWarning(
+        index,
+        tenants.map(({ name }) => name),
+      ),
     ],
     summary: renderSummary(index, index.topology),
     diagram,

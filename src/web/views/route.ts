@@ -1,5 +1,6 @@
 import type { TopologyDestination, TransitRoute } from "#analysis/topology/model";
 import { networkKey } from "#core/net/prefix";
+import { formatNameList, MAX_LISTED_NAMES } from "#core/util/summarize-names";
 import { renderLink } from "../components/link.ts";
 import { renderNameList } from "../components/name-list.ts";
 import { renderPrefixHealth } from "../components/prefix-health.ts";
@@ -7,6 +8,7 @@ import { describeVerdicts, renderPathTable } from "../components/reachability.ts
 import { renderOutgoingRoutes, renderRouteState } from "../components/route-table.ts";
 import { renderRuleEvaluation } from "../components/rule-evaluation.ts";
 import { renderHtmlTable } from "../components/table.ts";
+import { renderLeakWarning } from "../components/tenant-reach.ts";
 import { GraphDiagram } from "../draw/diagram.ts";
 import { createLinkStatusLookup } from "../model/link-status.ts";
 import { NetworkIndex } from "../model/networks.ts";
@@ -59,6 +61,7 @@ export function buildRouteView(index: TopologyIndex, prefix: string, tenantName?
       ...(aggregate === undefined ? [] : [`suppressed by aggregate ${aggregate}`]),
       describeNexthops(nexthops),
       ...describeVerdicts(countVerdicts(paths)),
+      ...renderLeakWarning(index, [...tenants]),
       ...(tenant === null ? [] : renderOtherTenantsLink(index, networks, network)),
     ],
     diagram,
@@ -148,16 +151,17 @@ function describeNexthops(nexthops: readonly AttachedPort[]): string {
 function renderRouteExplanation(index: TopologyIndex, route: TransitRoute): HTMLElement {
   const { zone, router, transitSwitch, state, prefix } = route;
   const step = (
-    title: Node | string,
+    title: string,
     evaluationIndex: number | null,
     zones: readonly string[],
     isOpen: boolean,
     mark: readonly (Node | string | number | null)[],
+    introduction: HTMLElement | null = null,
   ) => {
     const rules = renderRuleEvaluation(index, evaluationIndex, zones);
     const head = [h("span", {}, title), ...mark];
     if (rules === null) return h("p", { class: "step" }, ...head);
-    return h("details", { open: isOpen }, h("summary", {}, ...head), rules);
+    return h("details", { open: isOpen }, h("summary", {}, ...head), introduction, rules);
   };
   const formatRouters = (ports: readonly string[]) =>
     ports.map((name) => {
@@ -181,13 +185,16 @@ function renderRouteExplanation(index: TopologyIndex, route: TransitRoute): HTML
       renderRouteState(index, state, route.ruleChain),
     ),
     ...index.getOutcomes(route).map((outcome) => {
-      const title = h("span", {}, "Learning at ", renderNameList(formatRouters(outcome.ports)));
+      const routers = formatRouters(outcome.ports);
       return step(
-        title,
+        `Learning at ${formatNameList(routers)}`,
         outcome.ruleChain,
         [...new Set(outcome.ports.flatMap((name) => index.ports.get(name)?.port.zone ?? []))],
         outcome.state !== "learned",
         renderRouteState(index, outcome.state, outcome.ruleChain),
+        routers.length > MAX_LISTED_NAMES
+          ? h("p", { class: "step" }, `Routers: ${routers.join(", ")}`)
+          : null,
       );
     }),
   );

@@ -1,16 +1,14 @@
-import type { TransitDatapath } from "#analysis/topology/model";
+import type { TopologyTenant, TransitDatapath } from "#analysis/topology/model";
 import { renderFindings } from "../components/findings.ts";
-import { renderLink } from "../components/link.ts";
 import { renderPortTable } from "../components/port-table.ts";
 import { describeVerdicts, renderPathTable } from "../components/reachability.ts";
 import { renderOutgoingRoutes } from "../components/route-table.ts";
 import { renderSummary } from "../components/summary.ts";
-import { renderHtmlTable } from "../components/table.ts";
+import { renderLeakWarning, renderTenantTable } from "../components/tenant-reach.ts";
 import { GraphDiagram } from "../draw/diagram.ts";
 import { countVerdicts } from "../model/paths.ts";
 import { selectTenantPaths } from "../model/tenants.ts";
 import type { TopologyIndex } from "../model/topology-index.ts";
-import { getTransitLocation } from "../model/topology-index.ts";
 import { formatQuantity } from "../util/format.ts";
 import type { WebView } from "./view.ts";
 import { buildNotFoundView, describeCounts } from "./view.ts";
@@ -33,6 +31,7 @@ export function buildTransitDatapathView(
   const ownPorts = ports.map(({ port }) => port);
   const common = ports.every((attached) => attached.transit === transit) ? "transit" : null;
   const paths = selectTenantPaths(index.topology.destinations, [name]);
+  const sharing = isWhole ? listSharingTenants(index, transit) : [];
   const label = isWhole ? `Transit ${kind}` : "Tenant";
   // Split the ports between the left and right sides of the diagram. This halves the diagram's height and
   // shortens the edges.
@@ -53,11 +52,13 @@ export function buildTransitDatapathView(
         formatQuantity(ports.length, "port"),
       ]),
       ...describeVerdicts(countVerdicts(paths)),
+      ...renderLeakWarning(index, [name, ...sharing.map((own) => own.name)]),
     ],
     diagram:
       ports.length === 0 ? null : new GraphDiagram(index, sides, `${label} ${name} and its attached routers`),
     sections: [
-      isWhole ? renderTenants(index, transit) : null,
+      renderTenantTable(index, "Tenants", sharing),
+      renderTenantTable(index, "Traffic with other tenants", tenant?.partners ? [tenant] : []),
       renderPathTable(index.topology, "Paths", paths),
       renderFindings(index.getFindings(...(tenant ? [tenant] : [transit, ...ownPorts])), "Findings", {
         nextSteps: tenant?.nextSteps ?? [],
@@ -68,15 +69,10 @@ export function buildTransitDatapathView(
   };
 }
 
-/** Lists the tenants of a shared transit, problems first. */
-function renderTenants(index: TopologyIndex, transit: TransitDatapath): HTMLElement | null {
+/** Lists the tenants of a shared transit. The list is empty for a private one. */
+function listSharingTenants({ topology }: TopologyIndex, transit: TransitDatapath): TopologyTenant[] {
   const attached = new Set(transit.ports.map(({ tenants }) => tenants?.[0]));
-  const tenants = index.topology.tenants
-    .filter((own) => attached.has(own.name) || (own.transit === transit.name && own.name !== transit.name))
-    .sort((left, right) => right.causes.length - left.causes.length);
-  if (tenants.length === 0) return null;
-  return renderHtmlTable("Tenants", tenants, [
-    { title: "Name", cell: (tenant) => renderLink(getTransitLocation(tenant), tenant.name) },
-    { title: "State", cell: ({ verdict }) => verdict.state },
-  ]);
+  return topology.tenants.filter(
+    (own) => attached.has(own.name) || (own.transit === transit.name && own.name !== transit.name),
+  );
 }

@@ -140,4 +140,9 @@ test("requests that reach another tenant are not shown as blocked", async () => 
   const html = await topology("--format=html");
   const [first] = await readRows(await openPage(html, "#/switch/hub"), "Paths");
   expect(first).toMatch(/^az1 \/ red .* az2 \/ blue .*open one way.*not intended/);
+  expect(await readRows(await openPage(html, "#/switch/hub%2Fblue"), "Traffic with other tenants")).toEqual([
+    expect.stringMatching(/services \| hub\/red \(no reply; not intended\), hub\/az2\/services$/),
+  ]);
+  const own = await openPage(await topology("--format=html", "--router=az2/blue"), "#/router/az2/blue");
+  expect(await own.locator("main").textContent()).toContain("unintended traffic with hub/red");
 });

@@ -2,11 +2,12 @@
 import { expect, test } from "vitest";
 import type { TopologyDestination } from "#analysis/topology/model";
 import { renderDot } from "#commands/icctl/subcommands/topology/dot";
+import { countVerdicts } from "#web/model/paths";
 import { findRoutePaths } from "#web/model/prefix-tenants";
 import { TopologySearch } from "#web/model/search";
 import { selectTenantPaths } from "#web/model/tenants";
 import { TopologyIndex } from "#web/model/topology-index";
-import { buildTenantHub, describeHub } from "./tenant-hub.ts";
+import { buildTenantHub, describeHub, LEAK } from "./tenant-hub.ts";
 
 const OTHER_TENANTS = /blue|green|r1-2|r2-2|10\.22\.|10\.33\./;
 
@@ -79,4 +80,46 @@ test("a source with several networks refers to the list of their prefixes", asyn
   const { destinations, prefixLists } = describeHub(await buildTenantHub());
   const source = destinations.flatMap(({ sources }) => sources).find(({ router }) => router === "r1-1");
   expect(prefixLists[source?.prefixList ?? -1]).toEqual(["10.11.0.0/24", "10.11.1.0/24", "10.11.2.0/24"]);
+});
+
+test("the topology of one tenant has the name of a tenant that it reaches by mistake, but not its networks", async () => {
+  const topology = describeHub(await buildTenantHub(LEAK), "az1/r1-1");
+  const getReach = (name: string) => topology.tenants.find((own) => own.name === name)?.reach;
+  expect(getReach("ts1/red")?.reaches).toEqual([
+    { tenant: "ts1/az2/r2-1", state: "reachable", isIntended: true },
+    { tenant: "ts1/green", state: "reachable", isIntended: false },
+  ]);
+  expect(getReach("ts1/az2/r2-1")?.reaches.map(({ tenant }) => tenant)).toEqual(["ts1/red"]);
+  expect(JSON.stringify([topology.destinations, topology.networks, topology.transits])).not.toMatch(/r2-2/);
+});
+
+test("paths within a zone are counted, and delivered requests are not counted as blocked", async () => {
+  const blue = { static_routes: [{ ip_prefix: "10.11.0.0/24", nexthop: "169.254.1.1" }] };
+  const { destinations } = describeHub(await buildTenantHub({ blue }));
+  const countLocal = (zone: string) =>
+    Object.fromEntries(
+      countVerdicts(
+        destinations.filter((to) => to.zone === zone),
+        zone,
+      ),
+    );
+  expect(countLocal("az1")).toMatchObject({ "one-way": 1 });
+  expect(countLocal("az2")).toEqual({ reachable: 2 });
+});
+
+test("a router that has lost its port stays in its tenant, with its broken paths and its fix", async () => {
+  const deployment = await buildTenantHub({
+    change: (fixture) =>
+      fixture
+        .drop("az1.nb", "Logical_Switch_Port", "ts1-r1-1")
+        .drop("az1.sb", "Port_Binding", "ts1-r1-1")
+        .set("az1.nb", "Logical_Switch", "ts1", { ports: ["ts1-r1-2", "ts1-r2-1", "ts1-r2-2"] }),
+  });
+  const index = new TopologyIndex(describeHub(deployment));
+  const [result] = new TopologySearch(index).find("10.11.0.10");
+  expect([...(result?.health?.paths.keys() ?? [])]).toEqual(["broken"]);
+  const tenants = result?.network?.tenants.flatMap((name) => index.findTenant(name) ?? []) ?? [];
+  expect(tenants).toMatchObject([{ transit: "ts1", verdict: { state: "failed" } }]);
+  expect(index.getFindings(...tenants).flatMap(({ fix }) => fix)).not.toEqual([]);
+  expect(index.findTenant("ts1/blue")).toMatchObject({ verdict: { state: "healthy" }, nextSteps: [] });
 });
