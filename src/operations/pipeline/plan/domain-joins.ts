@@ -141,9 +141,10 @@ export function findDomainJoins(
     for (const { from } of pairs) openRouters.add(from.uuid);
     return pairs.length === 0 ? [] : describeOpenPort({ ...port, pairs });
   });
-  const remaining = unexplained
-    .filter((pair) => !openRouters.has(pair.from.uuid) && needsWaiver(pair))
-    .flatMap((pair) => findSeparateTenants(before, after, pair) ?? []);
+  const remaining = unexplained.flatMap((pair) => {
+    const join = openRouters.has(pair.from.uuid) ? null : findSeparateTenants(before, after, pair);
+    return join !== null && needsWaiver(pair) ? join : [];
+  });
   const joins = [configured.map(({ join }) => join), traced, openPorts, remaining].flatMap((own) =>
     own.toSorted((a, b) => compareNatural(a.text, b.text)),
   );
