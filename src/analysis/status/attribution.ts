@@ -28,6 +28,7 @@ import { listSelectedMembers } from "#deployment/scope/select-domains";
 import type { TenantSelection } from "#deployment/scope/selected-tenants";
 import { getTenantSelection } from "#deployment/scope/selected-tenants";
 import type { DeploymentState } from "#deployment/state/deployment-state";
+import { listSummarizedPaths, summarizeBrokenPaths } from "../doctor/assessment/broken-paths.ts";
 import { createCauseFinder } from "../doctor/causes.ts";
 import type { DoctorCheck, DoctorFinding } from "../doctor/index.ts";
 import { getCheck, getFindingState } from "../doctor/index.ts";
@@ -35,6 +36,7 @@ import { getAssertionKind } from "../doctor/model/check.ts";
 import type { DoctorReport, InspectOptions } from "../doctor/run/run-checks.ts";
 import { runChecks } from "../doctor/run/run-checks.ts";
 import type { SkippedChecks } from "../doctor/run/skipped-checks.ts";
+import { traceFix } from "../fixes/fixes.ts";
 import type { PathGroup } from "../paths/paths.ts";
 import { countByVerdict } from "../paths/summary.ts";
 import { analyzeReachability, countAssertions, evaluateAssertions } from "../reachability/index.ts";
@@ -356,7 +358,9 @@ export function omitOtherTenants(
     (own.transits.some((name) => isSelected(name) && isOfSelectedTenant(name, own.tenants)) &&
       (selection === null || concernsNamedTenants(selection, own)));
   const attributed = attributeFindings(deployment, report.findings);
-  const findings = attributed.filter(isShown).map(({ finding }) => finding);
+  const findings = attributed
+    .filter(isShown)
+    .map(({ finding }) => (selection ? omitOtherPaths(selection, finding) : finding));
   const gaps = attributed
     .filter((finding) => !isShown(finding))
     .flatMap((finding) => listUnknownTagGaps(deployment, finding));
@@ -377,6 +381,21 @@ export function omitOtherTenants(
         (isSelected(transit) &&
           (tenant === undefined || !selection?.excludesTenant({ transit, tenantName: tenant }))),
     ),
+  };
+}
+
+/** Restricts the paths of a finding that several tenants share, and its `trace` command, to the selected ones. */
+function omitOtherPaths(selection: TenantSelection, finding: DoctorFinding): DoctorFinding {
+  const { paths, fix } = finding;
+  const all = listSummarizedPaths(paths);
+  const own = all.filter((set) => !selection.excludesPaths(set));
+  if (paths === undefined || own.length === 0 || own.length === all.length) return finding;
+  const trace = own.flatMap(({ causes = [] }) => causes).find((cause) => cause.trace)?.trace ?? [];
+  const replacement = trace.length > 0 ? [traceFix(trace)] : [];
+  return {
+    ...finding,
+    paths: { ...paths, ...summarizeBrokenPaths(own, { isTotalLoss: paths.isTotalLoss, trace }) },
+    fix: fix.flatMap((command) => (command.argv[1] === "trace" ? replacement : command)),
   };
 }
 

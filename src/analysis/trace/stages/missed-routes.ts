@@ -9,7 +9,13 @@ import { isSeparateTable, lookupCoveringRoutes, lookupRoutes } from "#analysis/r
 import { hasTransitPort } from "#analysis/routing/transit-routes";
 import { isInCategory } from "#core/model/diagnostics/fault-kinds";
 import type { RowRef, ZoneView } from "#core/model/index";
-import { listStaticRoutes, memoizeByIdentity, memoizePerPass, staticRouteRef } from "#core/model/index";
+import {
+  listStaticRoutes,
+  memoizeByIdentity,
+  memoizePerPass,
+  routerRef,
+  staticRouteRef,
+} from "#core/model/index";
 import { DISCARD_NEXTHOP, describeIgnoredRoute, findOutputPort } from "#core/model/routing/next-hops";
 import { isOnTransitSwitch } from "#core/model/transit/transit-ports";
 import { findPortSwitch, hasLocalnetPort } from "#core/model/workloads/switch-ports";
@@ -94,6 +100,12 @@ function findSharingRow(deployment: DeploymentState, { at }: TraceEndpoint): Row
   if (at === null) return null;
   const isSharing = () => listRowTenantPorts(deployment, at.row).length > 0;
   return getOrCreate(getSharingRowCache(deployment), at.row.uuid, isSharing) ? at.row : null;
+}
+
+/** Returns a row of the packet's recipient, which distinguishes it from other tenants that have the same address. */
+export function findAddressee(deployment: DeploymentState, { addressee, target }: TraceState): RowRef | null {
+  const row = addressee === null && target ? routerRef(target.router) : null;
+  return row !== null && listRowTenantPorts(deployment, row).length > 0 ? row : addressee;
 }
 
 /** The results by row UUID. All tenants trace to a provider switch, and each lookup visits all of its routers. */

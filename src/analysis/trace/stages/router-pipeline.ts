@@ -50,7 +50,7 @@ import {
 import { checkAddedRoutes } from "./added-routes.ts";
 import { bypassTranslation, findTranslatingRow } from "./connections.ts";
 import { findMatchingVip, lacksBackend } from "./load-balancers.ts";
-import { explainMissingRoute, findIgnoredRoute, isForOtherTables } from "./missed-routes.ts";
+import { explainMissingRoute, findAddressee, findIgnoredRoute, isForOtherTables } from "./missed-routes.ts";
 import { hasNatAddress, listLoadBalancerPorts, translateOnEgress, translateOnIngress } from "./nat.ts";
 import { applyPolicies } from "./router-policies.ts";
 import { checkOutputPort, checkSettings, reportUnsupported } from "./unsupported-settings.ts";
@@ -134,7 +134,13 @@ export function routePacket(
     // A router without a transit port relies on its static routes, so the exchange of routes explains nothing.
     if (ignored !== undefined && !hasTransitPort(view, router))
       return endTrace(addObstacle(now, { cause: "no-route", ...ignored }));
-    const explanation = explainMissingRoute(deployment, name, router.name, destination, now.addressee);
+    const explanation = explainMissingRoute(
+      deployment,
+      name,
+      router.name,
+      destination,
+      findAddressee(deployment, now),
+    );
     const isInMainTable = table !== "" && lookupRoutes(view, router, packet, "").length > 0;
     // A learned connected route applies to all route tables, but the aggregate that replaces it does not.
     const isAggregated = explanation.paths.some(

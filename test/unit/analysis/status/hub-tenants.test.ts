@@ -117,6 +117,13 @@ test("the verdict about a hub names the tenant that has failed", async () => {
       expect(summarizeStatus(status, isSelected).text).toContain("hub/gold");
 });
 
+test("a fault of the service shows each tenant only its own paths", async () => {
+  const all = await buildPlannedDeployment(PLAN, setServicePort({ enabled: false }));
+  const { findings } = diagnoseDeployment(selectDomains(all, { switches: ["ts-red"] }));
+  expect(findings).toMatchObject([{ code: "IC0412" }]);
+  expect(JSON.stringify(findings)).not.toMatch(/blue|gold/);
+});
+
 test("a selection rejects an unknown tenant, and accepts a router", async () => {
   const all = await buildPlannedDeployment(PLAN);
   expect(() => selectDomains(all, { switches: ["hub/teal"] })).toThrow(/hub\/teal/);

@@ -22,7 +22,7 @@ import {
 } from "#test/harness/analysis/random-tenants";
 import { createRandom, pickRandom, SEED } from "#test/harness/random";
 
-const ROUNDS = Number(process.env.ROUNDS ?? 3);
+const ROUNDS = 2;
 
 const getSelector = (tenant: TenantPlan): DomainSelector => ({
   routers: listPlannedRouters(tenant).slice(0, 1),

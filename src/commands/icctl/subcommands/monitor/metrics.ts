@@ -58,7 +58,7 @@ export const MONITOR_METRICS = {
     "Number of removed paths that are not muted, by transit_switch. Absent while zero.",
   ovn_ic_transits: "Number of transit switches and transit routers, by state.",
   ovn_ic_tenant_fault:
-    "1 for each failed or degraded transit switch, transit router, tenant by route tag or detached router (kind, name, state, cause), with its first finding (code, check).",
+    "1 for each failed or degraded transit switch, transit router, tenant of a shared switch or detached router (kind, name, state, cause), with its first finding (code, check).",
   ovn_ic_transit_ports:
     "Number of transit ports, by az and state: redundant, no-failover, down, unknown, peer or unused.",
   ovn_ic_doctor_findings: "Number of findings, by az, code, check and severity. Absent while zero.",
