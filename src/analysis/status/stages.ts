@@ -1,7 +1,13 @@
 /** Assigns each `doctor` check to a `status` stage, and describes the stages that have no findings. */
 
 import { isOffline } from "#core/connection/component-liveness";
-import { findRoutersByStaticRoute, isAggregateRoute, isDrained, isLearnedRoute } from "#core/model/index";
+import {
+  findRoutersByStaticRoute,
+  getLearnedRouteSource,
+  isAggregateRoute,
+  isDrained,
+  isLearnedRoute,
+} from "#core/model/index";
 import { describeCronJob } from "#core/model/liveness/cron-job";
 import { resolveRouteNexthop } from "#core/model/routing/next-hops";
 import { isPortInEveryZone } from "#core/model/transit/transit-ports";
@@ -74,9 +80,14 @@ function listSelectedStaticRoutes(deployment: DeploymentState, zone: ZoneState):
   const routes = [...zone.view.nb.Logical_Router_Static_Route];
   const selection = getTenantSelection(deployment);
   if (selection === null) return routes;
-  return routes.filter((route) =>
-    findRoutersByStaticRoute(zone.view, route).some(({ name }) => !selection.excludesRouter(zone.name, name)),
-  );
+  return routes.filter((route) => {
+    // A service also learns the routes of the other tenants.
+    const source = deployment.ic.icSb.Route.get(getLearnedRouteSource(route));
+    if (source !== undefined && selection.excludesRoute(source)) return false;
+    return findRoutersByStaticRoute(zone.view, route).some(
+      ({ name }) => !selection.excludesRouter(zone.name, name),
+    );
+  });
 }
 
 /** @internal Counts a zone's manually configured routes that use another zone's transit port as the next hop. */

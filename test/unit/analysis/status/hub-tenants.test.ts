@@ -127,7 +127,8 @@ test("a fault of the service shows each tenant only its own paths", async () => 
 test("a selection rejects an unknown tenant, and accepts a router", async () => {
   const all = await buildPlannedDeployment(PLAN);
   expect(() => selectDomains(all, { switches: ["hub/teal"] })).toThrow(/hub\/teal/);
-  const { transits } = computeStatus(selectDomains(all, { switches: ["az1/gold1"] }));
+  const { transits, zones } = computeStatus(selectDomains(all, { switches: ["az1/gold1"] }));
+  expect(zones[1]?.text).toBe("1 gateway, 1 port, 1 route advertised, 1 learned");
   expect(transits.map(({ name }) => name)).toEqual(["hub", "hub/az2/svc", "hub/gold"]);
 });
 

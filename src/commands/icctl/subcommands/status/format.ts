@@ -161,9 +161,13 @@ function formatWithLimit(
 }
 
 /** Paths belong to routers, which can be attached to more switches than the selected ones. */
-function describeOtherTransits({ ic, paths }: DeploymentStatus, selection: SelectionOptions): string[] {
+function describeOtherTransits(
+  { ic, paths, transits }: DeploymentStatus,
+  selection: SelectionOptions,
+): string[] {
   const others = ic.transitSwitches - (selection.switch?.length ?? ic.transitSwitches);
-  if (paths === null || others <= 0) return [];
+  // On a shared transit, the selection consists of tenants, and the verdict names them.
+  if (paths === null || others <= 0 || transits.some(({ kind }) => kind === "hub-tenant")) return [];
   const switches = formatCountedNoun(others, "other switch", "other switches");
   return [`The paths include those over ${switches} of the same routers.`];
 }
