@@ -192,7 +192,7 @@ test("a mistyped tag is shown with the rule that rejects it, and no fix guesses 
   }
 });
 
-test("a port that allows a second tag brings both tenants into the scope of --router, but not a third", async () => {
+test("a port that allows a second tag shows its requests to the receiving tenant, but not to a third", async () => {
   await addNetwork("az2", "t2", "10.9.0.1/24");
   await change(
     "az1",
@@ -207,8 +207,9 @@ test("a port that allows a second tag brings both tenants into the scope of --ro
     counts: { reachable: 2, blocked: 0 },
   });
   expect(await readJson("status", "--router=az1/vpc-t2")).toMatchObject({
-    transits: ["shared", "shared/t1", "shared/t2"].map((name) => ({ name })),
+    transits: ["shared", "shared/t2"].map((name) => ({ name })),
   });
+  expect(JSON.stringify(await readJson("reachability", "--router=az1/vpc-t2"))).toContain("vpc-t1");
 });
 
 test("status --router counts only the ports and routes of the router's tenant", async () => {
@@ -306,7 +307,13 @@ test("the library's reports about one router omit the other tenants and their fa
   }
 });
 
-test.each(["status --switch", "ipam list", "attach --dry-run az1/vpc-t1", "detach --dry-run az1/vpc-t1"])(
+test("status --switch accepts the name of a tenant", async () => {
+  expect(await readJson("status", "--switch=shared/t3")).toMatchObject({
+    transits: [{ name: "shared" }, { name: "shared/t3" }],
+  });
+});
+
+test.each(["ipam list", "attach --dry-run az1/vpc-t1", "detach --dry-run az1/vpc-t1"])(
   "%s with the name of a tenant suggests its switch",
   async (command) => {
     expect((await icctl(...command.split(" "), "shared/t1")).stderr).toContain('did you mean "shared"?');

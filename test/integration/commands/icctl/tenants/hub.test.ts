@@ -92,9 +92,9 @@ describe("tenants behind a hub", { timeout: 120_000 }, () => {
     await pollOutput("reachability --switch ts-hub").toContain("No broken paths: 8 reachable");
   });
 
-  test.each(["ts-blue", "ts-hub"])("a disabled port on %s counts only against that switch", async (name) => {
+  test.each(["ts-blue", "ts-hub"])("a disabled port on %s counts only against its tenant", async (name) => {
     await nbctl(2, `lrp-set-enabled blue-${name} disabled`);
-    expect((await run("status")).stdout).toContain(`1 of 4 transit switches has failed: ${name};`);
+    expect((await run("status")).stdout).toContain("1 of 4 transit switches has failed: ts-blue;");
     expect(await run("status --switch ts-red")).toMatchObject({ status: 0 });
     expect(await run(`doctor --switch ${name}`)).toMatchObject({ status: 2 });
     await nbctl(2, `lrp-set-enabled blue-${name} enabled`);
