@@ -37,7 +37,10 @@ function observe(all: DeploymentState, selector: DomainSelector, baseline?: Depl
   const { tenants } = buildTopology(deployment, runChecks(deployment, DOCTOR_CHECKS, options));
   return {
     status: { state, zones: zones.map((zone) => zone.state), transits, detachedRouters },
-    findings: findings.map(({ id, severity, text, fix }) => ({ id, severity, text, fix })),
+    // The note that a switch connects only one zone is about the hub, which the tenants share.
+    findings: findings
+      .filter(({ id }) => id !== "IC0303:hub")
+      .map(({ id, severity, text, fix }) => ({ id, severity, text, fix })),
     manifest: exportManifest(all, selector),
     pages: tenants.map(({ name, verdict }) => [name, verdict.state]),
   };
