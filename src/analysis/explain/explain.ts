@@ -61,12 +61,6 @@ import type { Redistribution } from "../routing/redistribution.ts";
 import { findRedistribution } from "../routing/redistribution.ts";
 import type { RelatedAggregate } from "./aggregates.ts";
 import { checkLongestMatch, evaluateSuppressingAggregates, findRelatedAggregate } from "./aggregates.ts";
-import {
-  adviseOnFilters,
-  isExpectedLearner,
-  isFilteredAsIntended,
-  markPrivateNetworks,
-} from "./filter-advice.ts";
 import { isTransitRoute, omitUnrelatedFixes } from "./path-advice.ts";
 import type { NearbyPrefix } from "./prefix-lookup.ts";
 import {
@@ -77,10 +71,17 @@ import {
 } from "./prefix-lookup.ts";
 import type { RouteOverride } from "./route-overrides.ts";
 import { findRouteOverrides, findSubnets } from "./route-overrides.ts";
-import type { AdvertisedCandidate, AdvertiseResult } from "./rules/advertise-results.ts";
+import type { AdvertisedCandidate } from "./rules/advertise-results.ts";
 import { evaluateAdvertising } from "./rules/advertise-results.ts";
+import {
+  adviseOnFilters,
+  isExpectedLearner,
+  isFilteredAsIntended,
+  markPrivateNetworks,
+} from "./rules/filter-advice.ts";
 import type { LearnResult, LearnState } from "./rules/learn-results.ts";
 import { evaluateLearning, prefersDynamicRoute } from "./rules/learn-results.ts";
+import type { RoutePath } from "./rules/route-path.ts";
 import type { StaticPath } from "./static-paths.ts";
 import { listStaticPaths } from "./static-paths.ts";
 import { findOwnMatch, getOwnRows, listSelectorTenants, listVisibleMatches } from "./tenant-matches.ts";
@@ -128,11 +129,6 @@ const ROUTE_QUERY = is.object<RouteQuery>({
   owner: is.nullable(is.data),
 });
 const PREFIXES = is.matching("a Set", (value) => value instanceof Set);
-
-/** The propagation of a route from one source row over one transit switch. */
-export interface RoutePath extends AdvertiseResult {
-  readonly learnResults: readonly LearnResult[];
-}
 
 /** The result of `explainRoute`. */
 export interface RouteExplanation {

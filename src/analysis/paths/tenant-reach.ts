@@ -1,14 +1,16 @@
 /** Summarizes the paths by tenant, to show an auditor whose requests arrive where. */
-import { findIcRoutesOnSwitch, memoizeByIdentity } from "#core/model/index";
+import { memoizeByIdentity } from "#core/model/index";
 import { groupByKeys } from "#core/util/group-by";
 import { getOrCreate } from "#core/util/maps";
 import { compareNatural } from "#core/util/natural-order";
 import type { RouterMember } from "#deployment/domains/routing-domains";
 import { listTransits } from "#deployment/domains/routing-domains";
+import { listNetworkTenants } from "#deployment/domains/tenant-domains";
 import { isMeantToReach, listPartnerTenants } from "#deployment/domains/tenant-intent";
 import type { Tenant } from "#deployment/domains/tenants";
-import { findRouteTenant, findTenant, listTenantPorts, listTenants } from "#deployment/domains/tenants";
+import { findTenant, listTenants } from "#deployment/domains/tenants";
 import type { DeploymentState } from "#deployment/state/deployment-state";
+import { findPathRouter } from "./path-routers.ts";
 import type { PathGroup, PathNetwork } from "./paths.ts";
 import { splitByRouter } from "./paths.ts";
 import { deliversAny } from "./total-loss.ts";
@@ -42,7 +44,7 @@ export interface TenantReach {
   readonly reachedBy: readonly TenantLink[];
 }
 
-/** An end of a path. `router` is undefined unless a router of a zone that was read has the network. */
+/** An end of a path. `router` is undefined unless exactly one router of a zone that was read has the network. */
 interface TenantEnd {
   readonly tenant: Tenant;
   readonly router?: RouterMember;
@@ -126,34 +128,8 @@ function listEndTenants(
   transits: readonly string[],
   networks: readonly PathNetwork[],
 ): TenantEnd[] {
-  const { zone = "", router: name } = networks[0] ?? {};
-  const routers =
-    deployment.loadedZones
-      .get(zone)
-      ?.view.nb.Logical_Router.index("name")
-      .find(name ?? null) ?? [];
-  if (routers.length === 0)
-    return networks.flatMap((network) => listAdvertisers(deployment, transits, network));
-  const ends = routers.flatMap(({ _uuid: uuid }) => {
-    const router = { kind: "router", zone, uuid } as const;
-    const tenant = findTenant(deployment, router);
-    return tenant === null ? [] : { tenant, router };
-  });
-  // Tenants can have routers with equal names.
-  const usesTransit = ({ tenant }: TenantEnd) =>
-    tenant.parts.flatMap(listTransits).some((transit) => transits.includes(transit));
-  return ends.length > 1 ? ends.filter(usesTransit) : ends;
-}
-
-/** Lists the tenants that advertise a network on a shared transit. Any other path stays within one tenant. */
-function listAdvertisers(
-  deployment: DeploymentState,
-  transits: readonly string[],
-  { zone, prefix }: PathNetwork,
-): TenantEnd[] {
-  return transits
-    .flatMap((transit) => findIcRoutesOnSwitch(deployment.ic, transit, prefix))
-    .flatMap((route) => findRouteTenant(deployment, route) ?? [])
-    .flatMap((share) => listTenantPorts(deployment, share).filter((port) => port.zone === zone))
-    .map(({ tenant }) => ({ tenant }));
+  const router = networks[0] && findPathRouter(deployment, networks[0], transits);
+  const tenant = router && findTenant(deployment, router);
+  if (router && tenant) return [{ tenant, router }];
+  return listNetworkTenants(deployment, networks, transits).map((candidate) => ({ tenant: candidate }));
 }

@@ -18,7 +18,7 @@ import { parseAddress } from "#core/net/prefix";
 import type { TransitSwitch } from "#core/schema/ic-nb";
 import type { PortBinding } from "#core/schema/ic-sb";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
-import { listImpliedSwitchNames } from "../names/port-naming.ts";
+import { listImpliedSwitchNames } from "./port-naming.ts";
 
 /**
  * Returns the gateway ports that are connected to neither a switch nor a peer. Deleting a transit switch or its

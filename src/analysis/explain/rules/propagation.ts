@@ -3,9 +3,9 @@ import { findRouteTenant } from "#deployment/domains/tenants";
 import { getTenantSelection } from "#deployment/scope/selected-tenants";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isLoaded } from "#deployment/state/deployment-state";
-import { adviseOnFilters } from "../filter-advice.ts";
 import type { AdvertiseResult } from "./advertise-results.ts";
 import { evaluateAdvertising } from "./advertise-results.ts";
+import { adviseOnFilters } from "./filter-advice.ts";
 import type { LearnResult } from "./learn-results.ts";
 import { evaluateLearning } from "./learn-results.ts";
 

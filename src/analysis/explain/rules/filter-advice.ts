@@ -12,10 +12,10 @@ import { isMeantToReach } from "#deployment/domains/tenant-intent";
 import { listTenantRoutes } from "#deployment/domains/tenant-routes";
 import { findTenant, findTransitTenants } from "#deployment/domains/tenants";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import type { RoutePath } from "./explain.ts";
-import type { AdvertiseResult } from "./rules/advertise-results.ts";
-import type { LearnResult } from "./rules/learn-results.ts";
-import type { RuleResult } from "./rules/rule-results.ts";
+import type { AdvertiseResult } from "./advertise-results.ts";
+import type { LearnResult } from "./learn-results.ts";
+import type { RoutePath } from "./route-path.ts";
+import type { RuleResult } from "./rule-results.ts";
 
 /** The results of the rules for one route on one transit switch. */
 interface Propagation {
