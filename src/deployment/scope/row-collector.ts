@@ -37,6 +37,7 @@ import type { LogicalRouter, LogicalRouterPort, LogicalSwitch, LogicalSwitchPort
 import type { DatapathBinding } from "#core/schema/sb";
 import { listLocalNames } from "#core/util/local-names";
 import { getOrCreate } from "#core/util/maps";
+import { listImpliedSwitchNames } from "../domains/port-naming.ts";
 import { findTenantNameTransit } from "../names/tenant-names.ts";
 import { expandTransitName, isRouterName } from "../names/transit-names.ts";
 import type { DomainSelector } from "../state/deployment-scope.ts";
@@ -46,7 +47,6 @@ import { listExternalNeighbors } from "./external-neighbors.ts";
 import type { ExternalNetwork, ExternalNetworkFinder } from "./external-network.ts";
 import { createPrivateFinder, createSharedFinder } from "./external-network.ts";
 import { listAttachedRows, listExchangedSetNames, listTransitNames } from "./interconnection.ts";
-import { listImpliedSwitchNames } from "./port-naming.ts";
 import type { PartialRows } from "./scoped-database.ts";
 import { DATAPATH_TABLES, isDomainTable, PARENT_COLUMNS, ScopedDatabase } from "./scoped-database.ts";
 import type { ScopedZone } from "./scoped-zone.ts";
