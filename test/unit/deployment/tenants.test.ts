@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { findAssertedRouters } from "#deployment/domains/asserted-routers";
 import type { RouterMember } from "#deployment/domains/routing-domains";
-import { isMeantToReach } from "#deployment/domains/tenant-intent";
+import { isMeantToReach, listPartnerTenants } from "#deployment/domains/tenant-intent";
 import { findTenant, findTransitTenants, hasTenants, listTenants } from "#deployment/domains/tenants";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { findTagRuleErrors } from "#operations/attach/attach-checks";
@@ -142,4 +142,31 @@ describe("routers are meant to reach each other", () => {
       expected,
     );
   });
+});
+
+test("a router that keeps another transit does not rejoin the private switch whose port it has lost", async () => {
+  const deployment = await buildPlannedDeployment({ ...PLAN, isShared: false }, (fixture) =>
+    fixture
+      .unlink("az1.nb", ["Logical_Switch", "ts-blue", "ports"], "ts-blue-blue1")
+      .drop("az1.nb", "Logical_Switch_Port", "ts-blue-blue1")
+      .drop("az1.sb", "Port_Binding", "ts-blue-blue1"),
+  );
+  expect(describeTenants(deployment)).toEqual([": blue1,red1,svc", ": blue2", ": gold1,gold2"]);
+});
+
+test.each([
+  [1, true],
+  [2, false],
+])("with %i forbidden directions, the service is a partner of a tenant: %s", async (count, expected) => {
+  const ends = ["az1/red1", "az2/svc"];
+  const assertions = [ends, ends.toReversed()]
+    .slice(0, count)
+    .map(([from, to]) => ({ from, to, expect: "unreachable" }));
+  const deployment = await buildPlannedDeployment(PLAN, (fixture) =>
+    fixture.set("ic.nb", "Transit_Switch", "hub", {
+      external_ids: { "ovn-ic-assertions-hub": JSON.stringify(assertions) },
+    }),
+  );
+  const [red, service] = ends.map((end) => findTenant(deployment, getRouter(deployment, end)));
+  expect(red && service && listPartnerTenants(deployment, red).includes(service)).toBe(expected);
 });

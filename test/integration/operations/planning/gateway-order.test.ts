@@ -31,9 +31,9 @@ const tenant = (router: string, spec: AttachmentManifest = {}): Manifest => ({
 const HUB: Manifest = { version: 1, name: "service", transit_switches: { hub: { shared: true } } };
 const service = (spec: AttachmentManifest = {}): Manifest => ({ ...HUB, ...tenant("service", spec) });
 
-async function createDeployment() {
+async function createDeployment(...mutations: FixtureMutation[]) {
   const routers = ["service", "blue", "green", "red"].map((name) => addRouter("az1", name));
-  const deployment = await createBareDeployment(addGateway, ...routers);
+  const deployment = await createBareDeployment(addGateway, ...routers, ...mutations);
   return {
     deployment,
     apply: (...manifests: Manifest[]) =>
@@ -83,4 +83,16 @@ test("a port on a private switch keeps the standby that its partner lacks", asyn
   await apply({ ...tenant("blue", { gateway_chassis: { gw1: 1 } }), transit_switches: { hub: null } });
   await attach("red");
   expect(getGateways("red")).toEqual(FIRST);
+});
+
+test.each([
+  ["gw1", FIRST],
+  ["gw1b", SECOND],
+])("a new port prefers %s if its partner is a gateway router there", async (chassis, expected) => {
+  const { attach, getGateways, apply } = await createDeployment(
+    addRouter("az1", "edge", { options: { chassis } }),
+  );
+  await apply({ ...tenant("edge"), transit_switches: { hub: null } });
+  await attach("red");
+  expect(getGateways("red")).toEqual(expected);
 });

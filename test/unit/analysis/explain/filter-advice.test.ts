@@ -45,6 +45,12 @@ const forbid: Mutation = (fixture) => {
   });
 };
 
+/** Blue's network stays denied when the entry for the summary is removed. */
+const denySummary: Mutation = (fixture) =>
+  fixture.set("az1.nb", "Logical_Router_Port", "lrp-red1-hub", {
+    options: { "ic-route-filter-learn": undefined, "ic-route-deny-learn": "10.2.0.0/24,10.2.0.0/16" },
+  });
+
 test.each<[string, string, Partial<DeploymentPlan>, Mutation[], string]>([
   ["another tenant's network", "10.2.0.0/24", {}, [], "intended"],
   ["another tenant's network, with tags", "10.2.0.0/24", { hasTags: true }, [], "intended"],
@@ -69,6 +75,13 @@ test.each<[string, string, Partial<DeploymentPlan>, Mutation[], string]>([
     "10.2.0.0/16",
     { hasTags: true },
     [addServiceRoute("10.2.0.0/16")],
+    "conditional",
+  ],
+  [
+    "a summary that leads on to a filtered router",
+    "10.2.0.0/16",
+    { isShared: false },
+    [addServiceRoute("10.2.0.0/16"), denySummary],
     "conditional",
   ],
   [

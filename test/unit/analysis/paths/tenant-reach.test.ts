@@ -47,3 +47,14 @@ test("a fault is not shown as isolation", async () => {
   );
   expect(red?.reaches).toEqual([link(SERVICE, "broken")]);
 });
+
+test.each(["10.11.0.0/24", "10.12.0.0/24"])("replies to only %s make a link reachable", async (admitted) => {
+  const [red] = await summarize(
+    { networks: ["10.11.0.1/24", "10.12.0.1/24"], transitOptions: {} },
+    (fixture) =>
+      fixture.set("az2.nb", "Logical_Router_Port", "r2-1-ts1", {
+        options: { "ic-route-filter-learn": `10.99.0.0/24,${admitted}` },
+      }),
+  );
+  expect(red?.reaches[0]).toMatchObject({ tenant: BLUE, state: "reachable" });
+});

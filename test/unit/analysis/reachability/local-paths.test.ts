@@ -258,6 +258,21 @@ function placeSecondPort(preferred: string, active: string): DeploymentFixture {
     .set("az1.sb", "Port_Binding", "cr-r1-2-ts1", { chassis: active });
 }
 
+/** Makes both ports of az1 active on gw1. Static routes connect their routers without a run of the controllers. */
+function buildColocatedPorts(preferred: string): DeploymentFixture {
+  const fixture = placeSecondPort(preferred, "gw1");
+  const routes = [
+    ["r1-1", "10.2.1.0/24", "169.254.1.2"],
+    ["r1-2", "10.1.1.0/24", "169.254.1.1"],
+  ] as const;
+  for (const [router, ip_prefix, nexthop] of routes)
+    fixture.append("az1.nb", ["Logical_Router", router, "static_routes"], "Logical_Router_Static_Route", {
+      ip_prefix,
+      nexthop,
+    });
+  return fixture;
+}
+
 /** Makes ts1 a hub, and r1-2 its service. */
 function makeService(fixture: DeploymentFixture): DeploymentFixture {
   const owner = { [CREATOR_KEY.name]: "hub" };
@@ -315,16 +330,7 @@ test.each([
 ])(
   "a port that preferred %s and moves to gw3 loses its local paths as %s",
   async (preferred, grade, wasUsed) => {
-    const fixture = placeSecondPort(preferred, "gw1");
-    const routes = [
-      ["r1-1", "10.2.1.0/24", "169.254.1.2"],
-      ["r1-2", "10.1.1.0/24", "169.254.1.1"],
-    ] as const;
-    for (const [router, ip_prefix, nexthop] of routes)
-      fixture.append("az1.nb", ["Logical_Router", router, "static_routes"], "Logical_Router_Static_Route", {
-        ip_prefix,
-        nexthop,
-      });
+    const fixture = buildColocatedPorts(preferred);
     const before = new DeploymentState(fixture.dumps);
     const after = new DeploymentState(
       fixture.set("az1.sb", "Port_Binding", "cr-r1-2-ts1", { chassis: "gw3" }).dumps,
@@ -334,6 +340,17 @@ test.each([
     expect(broken.filter(isLocalPath).map((paths) => paths.wasUsed)).toEqual([wasUsed, wasUsed]);
   },
 );
+
+test("a policy closes a local path that works only during a failover", () => {
+  const fixture = buildColocatedPorts("gw3");
+  const before = new DeploymentState(fixture.dumps);
+  const policy = { priority: 1, match: "ip4", action: "drop" };
+  fixture.append("az1.nb", ["Logical_Router", "r1-2", "policies"], "Logical_Router_Policy", policy);
+  expect(describeChanges(before, new DeploymentState(fixture.dumps))).toEqual([
+    "r1-1 r1-2 closed",
+    "r1-2 r1-1 closed",
+  ]);
+});
 
 test.each<[string, object, string, string[]]>([
   [

@@ -132,6 +132,16 @@ test("a selection rejects an unknown tenant, and accepts a router", async () => 
   expect(transits.map(({ name }) => name)).toEqual(["hub", "hub/az2/svc", "hub/gold"]);
 });
 
+test("a selection omits the paths between two partners of its tenant", async () => {
+  const fault = "open-filter";
+  const all = await buildPlannedDeployment(change({ blue: { zone: 2, fault }, gold: { fault } }));
+  const pairs = listSelectedPaths(selectDomains(all, { switches: ["hub/gold"] })).map(
+    ({ sources, destinations }) => `${sources[0]?.router} ${destinations[0]?.router}`,
+  );
+  expect(pairs).toEqual(expect.arrayContaining(["blue2 gold1", "gold1 svc"]));
+  expect(pairs).not.toContain("blue2 svc");
+});
+
 test("a leak is visible to both of its tenants, but not to a third", async () => {
   const all = await buildPlannedDeployment(change({ blue: { zone: 2, fault: "open-filter" } }));
   const listLeaks = (name: string) =>

@@ -1,6 +1,7 @@
 // Tests two tenants behind a shared hub. Each test continues from the state of the previous one.
 import { describe, expect, test } from "vitest";
 import { shareTenants } from "#test/harness/icctl/tenants";
+import { parseJsonOutput } from "#test/harness/json-output";
 import { runOvnIc } from "#test/harness/programs/ic-daemon";
 import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
 
@@ -82,6 +83,24 @@ describe("tenants behind a hub", { timeout: 120_000 }, () => {
     const [, listed] = (await run("reachability -v --switch ts-hub")).stdout.split("8 paths reachable:\n");
     expect(listed).toContain("  az2/red 10.2.1.0/24 to az1/hub 10.1.3.0/24\n");
     expect(listed).not.toMatch(/red.*blue/);
+  });
+
+  test("reachability --by-tenant has a row for each selected tenant", async () => {
+    const service = "ts-hub/az1/hub";
+    const row = (name: string, ...others: string[]) => {
+      const links = others.map((tenant) => ({ tenant, state: "reachable", isIntended: true }));
+      return { name, reaches: links, reachedBy: links };
+    };
+    const [blue, red] = [row("ts-blue", service), row("ts-red", service)];
+    const ofHub = [blue, row(service, "ts-blue", "ts-red"), red];
+    for (const [selector, tenants] of [
+      ["--switch ts-hub", ofHub],
+      ["--switch ts-red", [red]],
+      ["--router az1/blue", [blue]],
+    ] as const) {
+      const { stdout } = await run(`reachability --by-tenant --json ${selector}`);
+      expect(parseJsonOutput(stdout), selector).toMatchObject({ tenants });
+    }
   });
 
   test("route explain names the filter on the hub, not the other tenant's private switch", async () => {
