@@ -26,6 +26,8 @@ export interface UnassignedPort {
   readonly routerPort: string;
   /** The zone's interconnection gateways. */
   readonly gateways: readonly GatewayPriority[];
+  /** Whether the request lists another port of the zone on the switch, which may be new and name its gateways. */
+  readonly hasListedNeighbor?: boolean;
 }
 
 /** A router port of one zone on one transit switch, as it is after the change. */
@@ -65,6 +67,7 @@ export async function copyGatewayOrders<P extends UnassignedPort>(
   ].filter(
     ([first, second]) =>
       second !== undefined ||
+      first?.hasListedNeighbor === true ||
       (first !== undefined &&
         listLocalRouterPorts(findView(deployment, first), first.transitSwitch).length > 0),
   );

@@ -266,6 +266,7 @@ function listUnassignedPorts(
   { zone, attachments, defaultGateways }: ZoneRequest,
 ) {
   const view = deployment.loadedZones.get(zone)?.view;
+  const bySwitch = groupByKeys(attachments, ({ transitSwitch }) => [transitSwitch]);
   return attachments.flatMap((attachment) => {
     const { transitSwitch, spec } = attachment;
     const router = view && findRouter(view, attachment.router);
@@ -274,7 +275,8 @@ function listUnassignedPorts(
       (findExistingPort(view, attachment) ?? findWithdrawnPort(view, attachment))?.routerPort.name ??
       spec.router_port ??
       getDefaultPortNames(zone, router, transitSwitch).routerPort;
-    return { zone, transitSwitch, routerPort, gateways: defaultGateways, attachment };
+    const hasListedNeighbor = (bySwitch.get(transitSwitch)?.length ?? 0) > 1;
+    return { zone, transitSwitch, routerPort, gateways: defaultGateways, hasListedNeighbor, attachment };
   });
 }
 

@@ -57,6 +57,12 @@ test.each([
   for (const router of ["red", "blue"]) expect(getGateways(router)).toEqual(getGateways("service"));
 });
 
+test.each([FIRST, SECOND])("a single new tenant follows a new service that lists %j", async (order) => {
+  const { apply, getGateways } = await createDeployment();
+  await apply(service({ gateway_chassis: order }), tenant("red", FILTERED));
+  expect(getGateways("red")).toEqual(order);
+});
+
 test("tenants that filters keep apart rotate, and a later service follows the first by name", async () => {
   const { apply, getGateways } = await createDeployment();
   await apply(HUB, tenant("red", FILTERED), tenant("blue", FILTERED));
