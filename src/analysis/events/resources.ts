@@ -60,7 +60,8 @@ export type ResourceKindName =
 
 /** The tables that are read to report changes and to explain withdrawn routes. */
 export const CHANGE_TABLES: TableSelection = {
-  icNb: { Transit_Switch: ["name"], Transit_Router: ["name"] },
+  // The tenants of a hub depend on its `shared` mark, its owner and its assertions.
+  icNb: { Transit_Switch: true, Transit_Router: true },
   icSb: {
     Availability_Zone: true,
     Encap: true,

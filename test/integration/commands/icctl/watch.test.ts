@@ -1,11 +1,12 @@
 import { spawn } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";
-import { rmSync } from "node:fs";
+import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { expect, onTestFinished, test } from "vitest";
 import type { Sandbox } from "#sandbox/index";
+import { expireWaits } from "#test/harness/expiring-waits";
 import { shareTenants } from "#test/harness/icctl/tenants";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { programCommand } from "#test/harness/programs/built-programs";
@@ -143,6 +144,48 @@ test("watch --switch reports the routers of one tenant, and --router=!ROUTER the
   );
   await others.end();
   expect(others.lines.join("\n")).not.toContain("-t2");
+});
+
+test("watch and snapshot diff select a tenant of a hub by its name", async () => {
+  const sandbox = await getTenants();
+  const directory = createTempDirectory();
+  const addNetwork = (router: string, n: number) =>
+    sandbox.run("ovn-nbctl", ["lrp-add", router, `net${n}`, "0a:00:00:00:99:01", `10.${n}.0.1/24`], "az1");
+  for (const [i, name] of ["hub", "red", "blue"].entries()) {
+    await sandbox.run("ovn-nbctl", ["lr-add", name], "az1");
+    await addNetwork(name, 90 + i);
+    const own = name === "hub" && {
+      transit_switches: { hub: { shared: true, other_config: { subnet: "169.254.200.0/24" } } },
+    };
+    const port = own ? {} : { options: { "ic-route-filter-learn": "10.90.0.0/24" } };
+    const zones = { az1: { routers: { [name]: { transit_switches: { hub: port } } } } };
+    writeFileSync(join(directory, `${name}.json`), JSON.stringify({ version: 1, name, ...own, zones }));
+  }
+  const applied = await expireWaits(/^verification: .*not claimed/, () =>
+    runOvnIc(sandbox, "apply", directory, "--yes"),
+  );
+  expect(applied.stdout + applied.stderr).toContain("Applied");
+  const routes = ["90.0.0/24@az1/red", "90.0.0/24@az1/blue", "91.0.0/24@az1/hub", "92.0.0/24@az1/hub"];
+  const learned = await runOvnIc(sandbox, "wait", ...routes.map((route) => `--route=10.${route}`));
+  expect(learned.status).toBe(0);
+  const before = join(createTempDirectory(), "before.snap");
+  await runOvnIc(sandbox, "snapshot", "save", before);
+
+  const { lines, end } = await startWatch(sandbox, "--switch=hub/red", "--kind=advertised-route", "--json");
+  await addNetwork("blue", 93);
+  expect(await runOvnIc(sandbox, "wait", "--route=10.93.0.0/24@az1/hub")).toMatchObject({ status: 0 });
+  const compare = async (tenant: string) => {
+    const { stdout } = await runOvnIc(sandbox, "snapshot", "diff", before, `--switch=${tenant}`, "--json");
+    return parseJsonOutput(stdout);
+  };
+  expect(await compare("hub/red")).toMatchObject({ differences: [] });
+  expect(await compare("hub/blue")).toMatchObject({
+    differences: [{ kind: "advertised route" }, { kind: "learned route" }],
+  });
+  await addNetwork("red", 94);
+  await waitUntil(() => lines.length > 0, "an event is printed");
+  await end();
+  expect(lines.map(parseJsonOutput)).toMatchObject([{ change: "added", tenant: "hub/red" }]);
 });
 
 test("watch reports a database outage and only the changes made during it", async () => {
