@@ -117,7 +117,7 @@ export interface Reachability {
  * The effect of a change on a set of paths.
  *
  * - `lost`, `gained`: some traffic has stopped or started working.
- * - `isolated`: traffic that an `unreachable` assertion forbids has stopped working, which is no loss.
+ * - `isolated`: traffic that an `unreachable` assertion forbids has stopped working. This is not a loss.
  * - `redundancy-lost`: all traffic still works, but over fewer gateways or transit switches.
  * - `moved`: all traffic still works, and uses another gateway or transit switch.
  * - `unknown`: traffic may have been lost. The verdict is unknown before or after the change, or the routes of a

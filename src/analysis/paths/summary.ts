@@ -14,7 +14,7 @@ import type {
   PathVerdict,
   Reachability,
 } from "./paths.ts";
-import { compareNetworks, countPaths, getCauseKey, PATH_VERDICTS } from "./paths.ts";
+import { compareNetworks, countPaths, getCauseKey, isLocalPath, PATH_VERDICTS } from "./paths.ts";
 
 /** The number of paths that have each verdict. */
 export type PathCounts = Readonly<Record<PathVerdict, number>>;
@@ -111,6 +111,11 @@ export function countByVerdict(groups: readonly PathGroup[]): PathCounts {
   };
   for (const group of groups) counts[group.verdict] += countPaths(group);
   return counts;
+}
+
+/** Returns the member with which a report shows that its counts include local paths. */
+export function noteLocalPaths(groups: readonly PathGroup[]): { readonly hasLocalPaths?: true } {
+  return groups.some(isLocalPath) ? { hasLocalPaths: true } : {};
 }
 
 /** Returns the number of paths that have each grade. */

@@ -38,7 +38,7 @@ import { runChecks } from "../doctor/run/run-checks.ts";
 import type { SkippedChecks } from "../doctor/run/skipped-checks.ts";
 import { traceFix } from "../fixes/fixes.ts";
 import type { PathGroup } from "../paths/paths.ts";
-import { countByVerdict } from "../paths/summary.ts";
+import { countByVerdict, noteLocalPaths } from "../paths/summary.ts";
 import { analyzeReachability, countAssertions, evaluateAssertions } from "../reachability/index.ts";
 import { listObservedFaults, listObservedTunnels } from "../trace/index.ts";
 import type { TenantBlame } from "./blamed-tenants.ts";
@@ -370,9 +370,10 @@ export function omitOtherTenants(
       ({ transitSwitch, assertion }) =>
         isSelected(transitSwitch.name) && isSelectedAssertion(deployment, assertion),
     );
+  const paths = selection && report.paths && listSelectedPaths(deployment);
+  const { hasLocalPaths: _, ...uncounted } = report;
   return {
-    ...report,
-    ...(selection && report.paths && { paths: countByVerdict(listSelectedPaths(deployment)) }),
+    ...(paths ? { ...uncounted, paths: countByVerdict(paths), ...noteLocalPaths(paths) } : report),
     ...(own && { assertions: countAssertions(own) }),
     findings,
     skipped: [...report.skipped, ...selectDistinct(gaps, ({ reason }) => reason)].filter(

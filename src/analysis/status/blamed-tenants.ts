@@ -38,7 +38,7 @@ export function blameTenants(deployment: DeploymentState, finding: DoctorFinding
         : [],
     ),
   );
-  // A loss names the port whose filter has changed, which is no fault of the port.
+  // A loss names the port whose filter has changed, although the port is not at fault.
   const subject = grade === undefined ? ports.find((port) => isPortRow(port, rows[0]))?.tenant : undefined;
   const involved = [...new Set([...owners, ...ends.keys()])];
   const providers = involved.filter(

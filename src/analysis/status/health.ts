@@ -112,10 +112,12 @@ export interface DeploymentStatus {
   /** The routers that have a fault of their own, and no connection to the transit switch that the fault concerns. */
   readonly detachedRouters: readonly TenantStatus[];
   /**
-   * The number of paths between all zones with each verdict; null if the paths could not be evaluated. A path that a
+   * The number of paths in all zones with each verdict; null if the paths could not be evaluated. A path that a
    * finding reports as closed or removed counts as broken.
    */
   readonly paths: PathCounts | null;
+  /** Set if `paths` includes a path between two routers of one zone. */
+  readonly hasLocalPaths?: true;
   /** How many of the broken paths only wait for the next run of `sync` from cron. Absent if none does. */
   readonly waitingPaths?: number;
   /** The paths that deliver less than in the baseline. Absent without a baseline; null if no path could be evaluated. */

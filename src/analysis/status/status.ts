@@ -86,9 +86,10 @@ export function deriveStatus(
     findings,
     skipped,
     paths,
+    hasLocalPaths,
     losses,
     assertions,
-  }: Pick<DoctorReport, "findings" | "skipped" | "paths" | "losses" | "assertions">,
+  }: Pick<DoctorReport, "findings" | "skipped" | "paths" | "hasLocalPaths" | "losses" | "assertions">,
   unscoped = deployment,
 ): DeploymentStatus {
   const { icNb, icSb } = deployment.ic;
@@ -159,6 +160,7 @@ export function deriveStatus(
     transits: tenants.filter(({ kind }) => kind !== "router"),
     detachedRouters: tenants.filter(({ kind, cause }) => kind === "router" && cause === "tenant"),
     paths: pathCounts,
+    ...(hasLocalPaths && { hasLocalPaths }),
     ...(waitingPaths > 0 && { waitingPaths }),
     ...(losses !== undefined && { losses }),
     ...(assertions && { assertions }),

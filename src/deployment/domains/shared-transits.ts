@@ -32,7 +32,7 @@ export interface SharedPort {
   readonly routerPort: LogicalRouterPort | undefined;
   /** Null unless tags define tenants on the switch. A port of a zone that was not read has the tag of its routes. */
   readonly tag: string | null;
-  /** The manifest that has created or adopted the port; undefined if there is none, or the zone was not read. */
+  /** The manifest that has created or adopted the port; undefined without one, or if the zone was not read. */
   readonly owner: string | undefined;
   /** Set if only the router port remains. `name` is then the name of the router port. */
   readonly isLost?: true;

@@ -233,7 +233,8 @@ async function preparePlan(
     ...interruptions.warnings,
     ...faults.filter((fault) => !isBlockingFault(fault)).map(describeFault),
   ];
-  const { domainJoins, connections, impact, paths, predictedFailure, unknownZones } = simulated;
+  const { domainJoins, connections, impact, paths, hasLocalPaths, predictedFailure, unknownZones } =
+    simulated;
   const annotate = createNameAnnotator(deployment);
   const annotateProblem = (problem: Problem) => ({ ...problem, text: annotate(problem.text) });
   return {
@@ -243,6 +244,7 @@ async function preparePlan(
       connections,
       impact,
       paths,
+      hasLocalPaths,
       predictedFailure,
       unknownZones,
       errors: errors.map(annotateProblem),

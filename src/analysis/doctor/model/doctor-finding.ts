@@ -33,7 +33,7 @@ export interface DoctorFinding extends Problem {
   /** Rows involved, starting with the cause. */
   readonly rows: readonly RowRef[];
   readonly fix: readonly Fix[];
-  /** Absent if the finding breaks no path between zones. */
+  /** Absent if the finding breaks no path. */
   readonly paths?: BrokenPaths;
   /** The extent of the loss, if the finding reports paths that worked earlier (IC0655). */
   readonly grade?: LossGrade;

@@ -3,7 +3,7 @@ import type { Finding } from "#analysis/fixes/finding";
 import { gateFixes } from "#analysis/fixes/fix-gate";
 import type { PathGroup, PathSet } from "#analysis/paths/paths";
 import type { LossCounts, PathCounts } from "#analysis/paths/summary";
-import { countByGrade, countByVerdict } from "#analysis/paths/summary";
+import { countByGrade, countByVerdict, noteLocalPaths } from "#analysis/paths/summary";
 import type { AssertionCounts, AssertionResult } from "#analysis/reachability/index";
 import {
   analyzeReachability,
@@ -80,10 +80,12 @@ export interface DoctorReport {
   /** The effect on traffic, as a sentence. Set if an IC database is unreachable or not working. */
   readonly icImpact?: string;
   /**
-   * The number of paths between zones with each verdict. Null if the check `broken-path` did not run, or if it found no
-   * path and an attached zone was not read.
+   * The number of paths with each verdict. Null if the check `broken-path` did not run, or if it found no path and an
+   * attached zone was not read.
    */
   readonly paths: PathCounts | null;
+  /** Set if `paths` includes a path between two routers of one zone. */
+  readonly hasLocalPaths?: true;
   /** The paths that deliver less than in the baseline. Absent without a baseline; null if no path could be evaluated. */
   readonly losses?: LossCounts | null;
   /** Absent if there are no assertions, or if the paths were not evaluated. */
@@ -255,6 +257,7 @@ export function* inspectInSteps(
           : []),
       ],
       paths: canCount ? countByVerdict(groups) : null,
+      ...(canCount && noteLocalPaths(groups)),
       ...(baseline && { losses: comparison ? countSelectedLosses(deployment, comparison) : null }),
       ...(assertions.length > 0 && { assertions: countAssertions(assertions) }),
     };

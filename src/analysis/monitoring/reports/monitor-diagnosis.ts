@@ -6,7 +6,7 @@ import { applyMutes, DOCTOR_CHECKS } from "#analysis/doctor/index";
 import { compareFindings } from "#analysis/doctor/run/run-checks";
 import { isSkippedForScope, listUnknownLosses } from "#analysis/doctor/run/skipped-checks";
 import type { PathGroup } from "#analysis/paths/paths";
-import { countByGrade, countByVerdict } from "#analysis/paths/summary";
+import { countByGrade, countByVerdict, noteLocalPaths } from "#analysis/paths/summary";
 import { countAssertions } from "#analysis/reachability/index";
 import {
   attributeFindings,
@@ -81,6 +81,7 @@ export function buildMonitorDiagnosis(
     // The counts are added afterwards, because `omitOtherTenants` would trace the paths to correct them.
     ...omitOtherTenants(deployment, { findings, checks: CHECK_CODES, peers, skipped, paths: null }),
     paths: groups.length === 0 && (health.hasUncountedPaths || !isComplete) ? null : countByVerdict(groups),
+    ...noteLocalPaths(groups),
     ...(icImpact && { icImpact }),
     ...(lost.length > 0 && { losses: countByGrade(lost) }),
     ...(assertions.length > 0 && { assertions: countAssertions(assertions) }),

@@ -179,7 +179,7 @@ function listTenantEnds(domains: readonly TenantState[], tenantGroup: number): P
   });
 }
 
-/** Lists the networks of a group of tenants. Those that are no end of paths, such as filtered routes, are included. */
+/** Lists the networks of a group of tenants. Those without paths, such as filtered routes, are included. */
 export function listKnownNetworks(domain: DomainState): NetworkState[] {
   const own = listRouterNetworks(domain);
   const others = listNetworks(domain, own, new AddressSpace());

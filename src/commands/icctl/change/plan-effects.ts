@@ -13,7 +13,17 @@ import { formatPathLines } from "../format/paths.ts";
 
 /** Formats the effects of a plan as indented lines. */
 export function formatPlanEffects(
-  { domainJoins, connections, impact, paths, predictedFailure, unknownZones, errors, annotate }: EditPlan,
+  {
+    domainJoins,
+    connections,
+    impact,
+    paths,
+    hasLocalPaths,
+    predictedFailure,
+    unknownZones,
+    errors,
+    annotate,
+  }: EditPlan,
   palette: TerminalPalette,
   verbose = false,
 ): string[] {
@@ -36,7 +46,7 @@ export function formatPlanEffects(
     ...(predictedFailure === null
       ? []
       : [`  ${palette.failed(`the monitor will report a failure: ${toPrintable(predictedFailure)}`)}`]),
-    ...(isHarmlessLoss ? ["  no reachable path between zones is lost"] : []),
+    ...(isHarmlessLoss ? [`  no reachable path ${hasLocalPaths ? "" : "between zones "}is lost`] : []),
     ...(unknownZones.length > 0
       ? [`  ${palette.warning(`not simulated in ${toPrintable(unknownZones.join(", "))}`)}`]
       : []),

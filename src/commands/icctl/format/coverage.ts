@@ -2,7 +2,7 @@
 
 import type { PathVerdict } from "#analysis/paths/paths";
 import { PATH_VERDICTS } from "#analysis/paths/paths";
-import type { LossCounts, PathCounts } from "#analysis/paths/summary";
+import type { LossCounts } from "#analysis/paths/summary";
 import type { AssertionCounts } from "#analysis/reachability/index";
 import { ASSERTION_STATES } from "#analysis/reachability/index";
 import type { DeploymentStatus, ZoneStatus } from "#analysis/status/health";
@@ -25,15 +25,16 @@ export const NO_PATHS_REASON =
 /**
  * Returns a sentence with the number of paths that have each verdict.
  *
- * @example describePathCounts(counts); // "Paths between zones: 2 unknown, 4 reachable; see ovn-icctl reachability."
+ * @example describePathCounts(status); // "Paths between zones: 2 unknown, 4 reachable; see ovn-icctl reachability."
  */
 export function describePathCounts(
-  all: PathCounts | null,
+  { paths: all, hasLocalPaths }: Pick<DeploymentStatus, "paths" | "hasLocalPaths">,
   selection: SelectionOptions = {},
   waiting = 0,
 ): string {
   // `--zone` selects findings, but does not restrict the counts.
-  const label = selection.zone === undefined ? "Paths between zones" : "Paths between all zones";
+  const zones = selection.zone === undefined ? "zones" : "all zones";
+  const label = `Paths ${hasLocalPaths ? "between and within" : "between"} ${zones}`;
   if (all === null) return `${label}: unknown.`;
   const counts = { ...all, broken: all.broken - waiting };
   const parts = [

@@ -1,6 +1,12 @@
 import { diagnoseChange, findInconsistentZones, isZoneRenamed } from "#analysis/doctor/index";
+import { isLocalPath } from "#analysis/paths/paths";
 import type { DomainFilter } from "#analysis/reachability/index";
-import { dependsOnMovedPort, predictReachability, selectChangedDomains } from "#analysis/reachability/index";
+import {
+  analyzeReachability,
+  dependsOnMovedPort,
+  predictReachability,
+  selectChangedDomains,
+} from "#analysis/reachability/index";
 import { SCHEMAS } from "#core/model/index";
 import type { ForwardingDiff, ForwardingState } from "#core/sync/impact/forwarding-state";
 import { diffForwarding } from "#core/sync/impact/forwarding-state";
@@ -78,6 +84,7 @@ export async function planChange(
       connections: [],
       impact: [],
       paths: [],
+      hasLocalPaths: false,
       predictedFailure: null,
       unknownZones: [],
       errors: [],
@@ -196,6 +203,7 @@ export async function planChange(
     connections: paths === null ? [] : listConnections(paths),
     impact: summarizeImpact(diff, forwarding),
     paths: paths === null ? [] : summarizePathEffects(paths),
+    hasLocalPaths: paths !== null && analyzeReachability(before).groups.some(isLocalPath),
     predictedFailure: predictFailure(unscoped, after, paths, diagnosis.errorCodes),
     unknownZones: unknown.map(({ name }) => name),
     errors: [

@@ -50,6 +50,8 @@ export interface EditPlan extends PreparedPlan<EditStep> {
   readonly impact: readonly Impact[];
   /** The difference in reachability, with losses first. */
   readonly paths: readonly PathImpact[];
+  /** @internal Whether the compared paths include one between two routers of one zone. */
+  readonly hasLocalPaths: boolean;
   /** Why the monitor will report the result as failed; null if no failure is predicted. */
   readonly predictedFailure: string | null;
   /** The zones that the change can affect but that are peers or could not be read. */

@@ -169,7 +169,7 @@ test("tenants with equal private prefixes can attach to a hub, and a deleted por
   await nbctl("az2", "--wait=sb", "lsp-del", "ts2-az2");
   await settled();
   const { stdout } = await runOvnIc(sandbox, "status");
-  expect(stdout).toContain("Paths between zones: 2 broken,");
+  expect(stdout).toContain("Paths between and within zones: 2 broken,");
   expect(stdout.match(/^(?:hub|ts\d)(?= +FAILED)/gm)).toEqual(["ts2"]);
 });
 

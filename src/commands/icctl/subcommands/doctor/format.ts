@@ -337,7 +337,7 @@ function describeEvidence(diagnosis: DoctorReport, { status, verbose, selection 
     paths !== null && (isClean || selection?.zone !== undefined || listUnavailableIc(status).length > 0);
   const verified = [
     ...(showsPaths
-      ? [describePathCounts(paths, selection, status.waitingPaths), ...describeUnknownPeers(status)]
+      ? [describePathCounts(diagnosis, selection, status.waitingPaths), ...describeUnknownPeers(status)]
       : []),
     ...(isClean ? describeAssertionCounts(assertions) : []),
   ];

@@ -29,7 +29,7 @@ export interface ReachabilityReport extends ReachabilitySummary {
   readonly verdict: "healthy" | "broken" | "unknown";
   readonly unavailable: readonly UnavailableDatabase[];
   readonly peers: readonly string[];
-  /** Whether the paths within one zone are counted. `none`: they were excluded, and there are none. */
+  /** Whether the paths within one zone are counted. `none`: they were excluded, but no such path exists. */
   readonly localPaths: "included" | "omitted" | "none";
   /** The paths on which requests arrive, but get no reply. */
   readonly oneWay: readonly ListedPaths[];

@@ -134,7 +134,7 @@ function formatWithLimit(
     ...describeCronJobsAndDrains(zones, maxItems),
     ...(unreadIc.length === 0 ? [`${icLabel}: ${icText}.`] : []),
     ...describeIcServers(ic),
-    describePathCounts(paths, selection, status.waitingPaths),
+    describePathCounts(status, selection, status.waitingPaths),
     ...(paths?.blocked && !hasBaseline ? [BLOCKED_PATHS_HINT] : []),
     ...describeUnknownPeers(status),
     ...describeLossCounts(status.losses),
