@@ -110,7 +110,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: info }
             exp_annotations:
-              summary: "3 paths between zones were removed"
+              summary: "3 paths were removed"
               runbook_url: docs/runbook.md#ovnicpathsremoved
   - name: five failed tenants have an alert each, six share one, and another check has its own
     interval: 10s

@@ -181,7 +181,7 @@ groups:
         labels:
           severity: info
         annotations:
-          summary: "{{ $value }} path{{ if ne $value 1.0 }}s{{ end }} between zones {{ if eq $value 1.0 }}was{{ else }}were{{ end }} removed"
+          summary: "{{ $value }} path{{ if ne $value 1.0 }}s{{ end }} {{ if eq $value 1.0 }}was{{ else }}were{{ end }} removed"
           runbook_url: docs/runbook.md#ovnicpathsremoved
 
       # One failed controller prevents the failover in all zones, and has its own alert.
