@@ -20,6 +20,7 @@ import type { LogicalRouter } from "#core/schema/nb";
 import type { EvaluatedCandidate, RouteRejection, RuleEvaluation } from "#core/sync/reconcilers/index";
 import { evaluateCandidates, listAdvertisablePrefixes } from "#core/sync/reconcilers/index";
 import { groupByKeys } from "#core/util/group-by";
+import { getOrCreate } from "#core/util/maps";
 import type { DomainRows } from "#deployment/domains/domain-rows";
 import { getAllDomainRows } from "#deployment/domains/domain-rows";
 import type { DeploymentState, LoadedZone, ZoneState } from "#deployment/state/deployment-state";
@@ -80,22 +81,36 @@ export function evaluateAdvertising(
   );
   if (!isLoaded(zone)) return rows.map((route) => createSourcelessResult(zone, route, []));
   const { view } = zone;
-  const found = domain.listRouters(zone.name).flatMap(({ router }) => {
-    const { all, byNetwork, connected } = indexAdvertisablePrefixes(view, router);
-    if (network === null) return evaluateRouterAdvertising(zone, router, all);
-    const texts = byNetwork.get(network);
-    if (texts !== undefined) return evaluateRouterAdvertising(zone, router, texts);
-    return connected.has(network) ? evaluateTransitNetwork(zone, router, network) : [];
-  });
+  const found =
+    network === null
+      ? domain
+          .listRouters(zone.name)
+          .flatMap(({ router }) => evaluateRouterAdvertising(zone, router, indexPrefixes(view, router).all))
+      : domain.listRouters(zone.name).flatMap(({ router }) => {
+          const { byNetwork, connected } = indexPrefixes(view, router);
+          return byNetwork.has(network) || connected.has(network) ? getNetworkEvaluator(view, zone, router)(network) : [];
+        });
   const matched = found.map((candidate) => attachExistingRoute(view, candidate));
   return [...matched, ...listSourcelessRoutes(zone, rows, matched)];
 }
 
-const indexAdvertisablePrefixes = memoizePerPass((view: ZoneView, router: LogicalRouter) => {
+const indexPrefixes = memoizePerPass((view: ZoneView, router: LogicalRouter) => {
   const all = [...new Set(listAdvertisablePrefixes(view, router))];
   const ports = view.nb.Logical_Router_Port.follow(router.ports);
   const connected = new Set(ports.flatMap(({ networks }) => networks.map(networkKey)));
   return { all, byNetwork: groupByKeys(all, (text) => [networkKey(text)]), connected };
+});
+
+/** Cached, because each tenant of a hub that lacks a route asks about the same advertiser. */
+const getNetworkEvaluator = memoizePerPass((view: ZoneView, zone: LoadedZone, router: LogicalRouter) => {
+  const known = new Map<string, readonly AdvertisedCandidate[]>();
+  return (network: string) =>
+    getOrCreate(known, network, () => {
+      const texts = indexPrefixes(view, router).byNetwork.get(network);
+      return texts === undefined
+        ? evaluateTransitNetwork(zone, router, network)
+        : evaluateRouterAdvertising(zone, router, texts);
+    });
 });
 
 /** Adds the existing IC-SB row, if there is one, to a candidate route that has no valid next hop. */

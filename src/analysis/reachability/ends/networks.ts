@@ -324,21 +324,28 @@ function listNetworks(
  * network has no port on a shared transit.
  */
 export function isOfRelatedTenant(network: NetworkState, other: NetworkState): boolean {
-  const { deployment, domain } = network.domain;
-  if (!hasSharedTransit(deployment, domain)) return true;
-  const own = listTenantPorts(network);
+  const visible = listTenantDomains(network);
+  if (visible.length === 0) return true;
   const others = listTenantPorts(other);
-  if (own.length === 0 || others.length === 0) return true;
-  return own.some((port) =>
-    others.some((otherPort) => includesTenant(getTenantDomain(deployment, port.tenant), otherPort)),
-  );
+  return others.length === 0 || visible.some((domain) => others.some((port) => includesTenant(domain, port)));
 }
 
-/** Lists the ports through which a network reaches the shared transits. */
-export function listTenantPorts({ domain: { deployment }, zone, owner, peer }: NetworkState): TenantPort[] {
-  if (owner === null) return peer?.tenant ? [peer.tenant] : [];
-  return listMemberTenantPorts(deployment, { kind: "router", zone, uuid: owner.router._uuid });
-}
+const listTenantDomains = memoizeByIdentity((network: NetworkState) => {
+  const { deployment, domain } = network.domain;
+  if (!hasSharedTransit(deployment, domain)) return [];
+  return listTenantPorts(network).map(({ tenant }) => getTenantDomain(deployment, tenant));
+});
+
+/**
+ * Lists the ports through which a network reaches the shared transits. Cached, because the tenants of a hub often have
+ * equal prefixes, which are compared in pairs.
+ */
+export const listTenantPorts = memoizeByIdentity(
+  ({ domain: { deployment }, zone, owner, peer }: NetworkState): readonly TenantPort[] => {
+    if (owner === null) return peer?.tenant ? [peer.tenant] : [];
+    return listMemberTenantPorts(deployment, { kind: "router", zone, uuid: owner.router._uuid });
+  },
+);
 
 /** Checks whether a network is on a port of its router. */
 export function isConnected({ kind }: NetworkState): boolean {
