@@ -18,6 +18,7 @@ import { isOnTransitSwitch } from "#core/model/transit/transit-ports";
 import { parsePrefix, prefixContains } from "#core/net/prefix";
 import { CREATOR_KEY } from "#core/schema/keys/index";
 import { groupByKeys } from "#core/util/group-by";
+import { getOrCreate } from "#core/util/maps";
 import type { DeploymentState } from "../state/deployment-state.ts";
 import { findAssertedRouters } from "./asserted-routers.ts";
 import { listAttachedRouters } from "./local-parts.ts";
@@ -182,14 +183,19 @@ const listServedHubs = memoizeByIdentity((deployment: DeploymentState) =>
 );
 
 /** Lists the manifests that have attached a router. The list is empty for a router of a zone that was not read. */
-export function listRouterOwners(deployment: DeploymentState, id: RouterMember): string[] {
-  return listAttachedRouters(deployment, id).flatMap(({ view, router }) =>
-    listRouterPorts(view, router)
-      .filter((port) => isOnTransitSwitch(view, port))
-      .flatMap(({ name }) => view.nbIndexes.switchPortByRouterPort.find(name))
-      .flatMap((port) => CREATOR_KEY.get(port) ?? []),
+export function listRouterOwners(deployment: DeploymentState, id: RouterMember): readonly string[] {
+  return getOrCreate(getOwnerCache(deployment), joinKey(id.zone, id.uuid), () =>
+    listAttachedRouters(deployment, id).flatMap(({ view, router }) =>
+      listRouterPorts(view, router)
+        .filter((port) => isOnTransitSwitch(view, port))
+        .flatMap(({ name }) => view.nbIndexes.switchPortByRouterPort.find(name))
+        .flatMap((port) => CREATOR_KEY.get(port) ?? []),
+    ),
   );
 }
+
+/** A router of a hub is in many pairs. */
+const getOwnerCache = memoizeByIdentity((_: DeploymentState) => new Map<string, readonly string[]>());
 
 /** Checks whether an `unreachable` assertion covers all requests from one router to another. */
 export function isForbidden(deployment: DeploymentState, from: RouterMember, to: RouterMember): boolean {
@@ -210,14 +216,14 @@ export function listAssertionsBetween(
   to: RouterMember,
   getNetworks: () => readonly RouterNetwork[] = () => [],
 ): Assertion[] {
+  const paths = getAssertedPaths(deployment);
+  if (paths.size === 0) return [];
   const isEnd = (end: RouterMember, { zone, uuid, prefix }: AssertedRouter) =>
     zone === end.zone &&
     (deployment.loadedZones.has(zone)
       ? uuid === end.uuid
       : getNetworks().some((network) => network.zone === zone && isWithin(prefix, network.prefix)));
-  const [own = [], other = []] = [from, to].map(({ zone, uuid }) =>
-    getAssertedPaths(deployment).get(joinKey(zone, uuid)),
-  );
+  const [own = [], other = []] = [from, to].map(({ zone, uuid }) => paths.get(joinKey(zone, uuid)));
   return [...new Set([...own, ...other])]
     .filter((path) => isEnd(from, path.from) && isEnd(to, path.to))
     .map(({ assertion }) => assertion);

@@ -88,7 +88,9 @@ export function evaluateAdvertising(
           .flatMap(({ router }) => evaluateRouterAdvertising(zone, router, indexPrefixes(view, router).all))
       : domain.listRouters(zone.name).flatMap(({ router }) => {
           const { byNetwork, connected } = indexPrefixes(view, router);
-          return byNetwork.has(network) || connected.has(network) ? getNetworkEvaluator(view, zone, router)(network) : [];
+          return byNetwork.has(network) || connected.has(network)
+            ? getNetworkEvaluator(view, zone, router)(network)
+            : [];
         });
   const matched = found.map((candidate) => attachExistingRoute(view, candidate));
   return [...matched, ...listSourcelessRoutes(zone, rows, matched)];

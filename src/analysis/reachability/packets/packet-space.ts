@@ -108,6 +108,20 @@ export class PacketSpace {
     return b === NO_PACKETS ? a : this.#apply("subtract", a, b);
   }
 
+  /**
+   * Checks whether a set has a request in `range`, which must be a result of `fromIntervals`. It follows the prefixes
+   * of the range, so it needs neither new sets nor the cache of results.
+   */
+  overlapsRange(set: PacketSet, range: PacketSet): boolean {
+    if (set === NO_PACKETS || range === NO_PACKETS) return false;
+    if (set === ALL_PACKETS || range === ALL_PACKETS) return true;
+    const bit = Math.min(set.bit, range.bit);
+    return (
+      this.overlapsRange(set.bit === bit ? set.low : set, range.bit === bit ? range.low : range) ||
+      this.overlapsRange(set.bit === bit ? set.high : set, range.bit === bit ? range.high : range)
+    );
+  }
+
   contains(set: PacketSet, values: PacketValues): boolean {
     return (
       PACKET_FIELDS.reduce((rest, field) => this.substitute(rest, field, values[field]), set) === ALL_PACKETS

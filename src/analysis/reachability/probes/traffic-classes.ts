@@ -171,7 +171,7 @@ export class TrafficClassifier {
       const own = space.unite(space.subtract(part, expected), space.subtract(expected, part));
       differing = space.unite(differing, space.project(own, "client", from.addresses));
     }
-    return (to) => space.intersect(differing, this.#toSet("server", to.addresses)) === NO_PACKETS;
+    return (to) => !space.overlapsRange(differing, this.#toSet("server", to.addresses));
   }
 
   #getTraffic(from: EndGroup, to: EndGroup): PacketSet {

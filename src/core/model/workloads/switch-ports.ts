@@ -60,13 +60,15 @@ export function listSwitchPorts({ nb }: ZoneView, { ports }: LogicalSwitch): Log
 }
 
 /** Checks whether a switch has a localnet port, which connects it to a physical network. */
-export function hasLocalnetPort({ nb, nbIndexes }: ZoneView, { ports }: LogicalSwitch): boolean {
-  // Search the shorter list. Neutron has one uplink switch with a port for each tenant, and Incus has a
-  // localnet port for each tenant.
-  return ports.length <= nbIndexes.switchPortByType.count("localnet")
-    ? ports.some((uuid) => nb.Logical_Switch_Port.get(uuid)?.type === "localnet")
-    : nbIndexes.switchPortByType.find("localnet").some(({ _uuid }) => setHas(ports, _uuid));
-}
+export const hasLocalnetPort = memoizePerPass(
+  ({ nb, nbIndexes }: ZoneView, { ports }: LogicalSwitch): boolean => {
+    // Search the shorter list. Neutron has one uplink switch with a port for each tenant, and Incus has a
+    // localnet port for each tenant.
+    return ports.length <= nbIndexes.switchPortByType.count("localnet")
+      ? ports.some((uuid) => nb.Logical_Switch_Port.get(uuid)?.type === "localnet")
+      : nbIndexes.switchPortByType.find("localnet").some(({ _uuid }) => setHas(ports, _uuid));
+  },
+);
 
 /** Lists the ports that connect a switch to physical networks. */
 export const listLocalnetPorts = memoizePerPass((view: ZoneView, ls: LogicalSwitch) =>

@@ -357,7 +357,7 @@ function findSeparateLabels(
   pair: RouterPair,
 ): DomainJoin | null {
   const [a, b] = sortRouters(pair);
-  const findDifferent = (list: typeof listPortTags) =>
+  const findDifferent = (list: typeof listRouterOwners) =>
     [before, after]
       .map((state) => [list(state, a), list(state, b)] as const)
       .find((sides) => areDisjoint(...sides))

@@ -56,6 +56,13 @@ describe.each([4, 6] as const)("sets of IPv%i requests", (family) => {
     space.intersect(select("client", 5, 6), select("server", 2)),
   );
 
+  test("a set overlaps a range if their intersection is not empty", () => {
+    for (const set of [NO_PACKETS, ALL_PACKETS, requests, select("server", 2, 5)])
+      for (const field of ["client", "server"] as const)
+        for (const range of [0, 1, 2, 3, 6, 7].map((first) => select(field, first, first + (first % 2))))
+          expect(space.overlapsRange(set, range)).toBe(space.intersect(set, range) !== NO_PACKETS);
+  });
+
   test("the substitution of a server leaves its clients", () => {
     expect(listClients(space.substitute(requests, "server", 2n))).toEqual([5, 6]);
   });

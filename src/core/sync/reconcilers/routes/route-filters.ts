@@ -117,9 +117,10 @@ function checkDenyLists(
   { view, plan, port, prefix }: PrefixRuleContext,
   direction: RouteDirection,
 ): readonly RouteRejection[] {
-  const { deny, allow } = getPortFilters(view, port, direction);
-  if (prefix === null || deny.length + allow.length === 0) return NO_REJECTIONS;
-  for (const list of [...deny, ...allow]) warnInvalidFilterEntries(plan, list);
+  const { deny, malformed } = getPortFilters(view, port, direction);
+  if (prefix === null) return NO_REJECTIONS;
+  for (const list of malformed) warnInvalidFilterEntries(plan, list);
+  if (deny.length === 0) return NO_REJECTIONS;
   return deny
     .filter(({ list }) => prefixListMatches(list, prefix))
     .map((denying) => ({ reason: "deny-list", decidedBy: toOptionRef(denying) }));
@@ -140,6 +141,8 @@ function checkAllowLists(
 interface PortFilters {
   readonly deny: readonly PrefixFilter[];
   readonly allow: readonly PrefixFilter[];
+  /** The lists of both kinds that have an invalid entry. */
+  readonly malformed: readonly PrefixFilter[];
 }
 
 const getPortFilters = memoizePerPass(
@@ -148,12 +151,11 @@ const getPortFilters = memoizePerPass(
       createPrefixFilter(view, routerPortRef(port.routerPort), key.name, key.getText(port.routerPort)),
       createPrefixFilter(view, routerRef(port.router), key.name, key.getText(port.router)),
     ];
-    return {
-      deny: [...own(FILTER_OPTIONS[direction].deny), ...getZoneDenyLists(view, direction)].filter(
-        ({ list }) => list.exists,
-      ),
-      allow: own(FILTER_OPTIONS[direction].allow).filter(({ list }) => list.exists),
-    };
+    const deny = [...own(FILTER_OPTIONS[direction].deny), ...getZoneDenyLists(view, direction)].filter(
+      ({ list }) => list.exists,
+    );
+    const allow = own(FILTER_OPTIONS[direction].allow).filter(({ list }) => list.exists);
+    return { deny, allow, malformed: [...deny, ...allow].filter(({ list }) => list.invalid.length > 0) };
   },
 );
 
