@@ -358,9 +358,10 @@ export function omitOtherTenants(
     (own.transits.some((name) => isSelected(name) && isOfSelectedTenant(name, own.tenants)) &&
       (selection === null || concernsNamedTenants(selection, own)));
   const attributed = attributeFindings(deployment, report.findings);
-  const findings = attributed
-    .filter(isShown)
-    .map(({ finding }) => (selection ? omitOtherPaths(selection, finding) : finding));
+  const shown = attributed.filter(isShown).map(({ finding }) => finding);
+  const findings = selection
+    ? omitOtherEffects(deployment, selection, shown).flatMap((finding) => omitOtherPaths(selection, finding))
+    : shown;
   const gaps = attributed
     .filter((finding) => !isShown(finding))
     .flatMap((finding) => listUnknownTagGaps(deployment, finding));
@@ -385,18 +386,45 @@ export function omitOtherTenants(
   };
 }
 
-/** Restricts the paths of a finding that several tenants share, and its `trace` command, to the selected ones. */
-function omitOtherPaths(selection: TenantSelection, finding: DoctorFinding): DoctorFinding {
-  const { paths, fix } = finding;
+/** Omits the effects that a shared fault has only on other tenants, provided that another finding reports the fault. */
+function omitOtherEffects(
+  deployment: DeploymentState,
+  selection: TenantSelection,
+  findings: readonly DoctorFinding[],
+): DoctorFinding[] {
+  const findCause = createCauseFinder(deployment, findings);
+  const isOfOthers = (finding: DoctorFinding) => {
+    const { root, outage } = findCause(finding);
+    if (root === finding && outage === undefined) return false;
+    const ports = finding.rows.flatMap((row) => listRowTenantPorts(deployment, row));
+    const paths = listSummarizedPaths(finding.paths);
+    return paths.length > 0
+      ? paths.every(selection.excludesPaths)
+      : ports.length > 0 && ports.every(selection.excludesTenant);
+  };
+  const own = new Set(findings.filter((finding) => !isOfOthers(finding)));
+  const reported = new Set(Array.from(own, (finding) => findCause(finding).key));
+  return findings.filter((finding) => own.has(finding) || !reported.has(findCause(finding).key));
+}
+
+/**
+ * Restricts the paths of a finding that several tenants share, and its `trace` command, to the selected ones. Omits a
+ * finding that only reports that the paths of other tenants wait for the next `sync`.
+ */
+function omitOtherPaths(selection: TenantSelection, finding: DoctorFinding): DoctorFinding | [] {
+  const { paths, ...rest } = finding;
   const all = listSummarizedPaths(paths);
   const own = all.filter((set) => !selection.excludesPaths(set));
-  if (paths === undefined || own.length === 0 || own.length === all.length) return finding;
+  if (paths === undefined || own.length === all.length) return finding;
+  if (own.length === 0 && paths.isWaiting && finding.degrades === "paths-waiting") return [];
   const trace = own.flatMap(({ causes = [] }) => causes).find((cause) => cause.trace)?.trace ?? [];
   const replacement = trace.length > 0 ? [traceFix(trace)] : [];
   return {
-    ...finding,
-    paths: { ...paths, ...summarizeBrokenPaths(own, { isTotalLoss: paths.isTotalLoss, trace }) },
-    fix: fix.flatMap((command) => (command.argv[1] === "trace" ? replacement : command)),
+    ...rest,
+    ...(own.length > 0 && {
+      paths: { ...paths, ...summarizeBrokenPaths(own, { isTotalLoss: paths.isTotalLoss, trace }) },
+    }),
+    fix: rest.fix.flatMap((command) => (command.argv[1] === "trace" ? replacement : command)),
   };
 }
 

@@ -7,7 +7,7 @@ import { renderSummary } from "../components/summary.ts";
 import { renderLeakWarning, renderTenantTable } from "../components/tenant-reach.ts";
 import { GraphDiagram } from "../draw/diagram.ts";
 import { countVerdicts } from "../model/paths.ts";
-import { selectTenantPaths } from "../model/tenants.ts";
+import { selectTenantFindings, selectTenantPaths } from "../model/tenants.ts";
 import type { TopologyIndex } from "../model/topology-index.ts";
 import { formatQuantity } from "../util/format.ts";
 import type { WebView } from "./view.ts";
@@ -40,12 +40,16 @@ export function buildTransitDatapathView(
     tenant?.partners === undefined
       ? { left: ports.slice(0, half), right: ports.slice(half) }
       : { left: ports, right: index.getPeerPorts(ports) };
+  const { findings, nextSteps } = tenant
+    ? selectTenantFindings(index.topology, tenant)
+    : { findings: index.getFindings(transit, ...ownPorts), nextSteps: [] };
   const zones = new Set(ownPorts.map(({ zone }) => zone)).size;
   return {
     kind: label,
     title: tenant?.verdict.text ?? name,
     state: tenant?.verdict.state ?? "unknown",
-    summary: tenant === undefined ? null : renderSummary(index, { ...tenant, violatedAssertions: [] }),
+    summary:
+      tenant === undefined ? null : renderSummary(index, { ...tenant, nextSteps, violatedAssertions: [] }),
     facts: [
       ...describeCounts(index.topology, [
         formatQuantity(zones, "zone"),
@@ -60,9 +64,7 @@ export function buildTransitDatapathView(
       renderTenantTable(index, "Tenants", sharing),
       renderTenantTable(index, "Traffic with other tenants", tenant?.partners ? [tenant] : []),
       renderPathTable(index.topology, "Paths", paths),
-      renderFindings(index.getFindings(...(tenant ? [tenant] : [transit, ...ownPorts])), "Findings", {
-        nextSteps: tenant?.nextSteps ?? [],
-      }),
+      renderFindings(findings, "Findings", { nextSteps }),
       ports.length === 0 ? null : renderPortTable(index, ports, common),
       renderOutgoingRoutes(index, index.getOutgoingRoutes(ports), common),
     ],

@@ -5,8 +5,9 @@ import { renderDot } from "#commands/icctl/subcommands/topology/dot";
 import { countVerdicts } from "#web/model/paths";
 import { findRoutePaths } from "#web/model/prefix-tenants";
 import { TopologySearch } from "#web/model/search";
-import { selectTenantPaths } from "#web/model/tenants";
+import { selectTenantFindings, selectTenantPaths } from "#web/model/tenants";
 import { TopologyIndex } from "#web/model/topology-index";
+import type { HubChanges } from "./tenant-hub.ts";
 import { buildTenantHub, describeHub, LEAK } from "./tenant-hub.ts";
 
 const OTHER_TENANTS = /blue|green|r1-2|r2-2|10\.22\.|10\.33\./;
@@ -91,6 +92,41 @@ test("the topology of one tenant has the name of a tenant that it reaches by mis
   ]);
   expect(getReach("ts1/az2/r2-1")?.reaches.map(({ tenant }) => tenant)).toEqual(["ts1/red"]);
   expect(JSON.stringify([topology.destinations, topology.networks, topology.transits])).not.toMatch(/r2-2/);
+});
+
+const loseGateway =
+  (n: number): HubChanges["change"] =>
+  (fixture) =>
+    fixture.set(`az${n}.sb`, "Chassis", `gw${n}`, { other_config: { "is-interconn": "false" } });
+
+test.each<[string, HubChanges, string, RegExp]>([
+  ["a leak from the tenant", { blue: { transitOptions: {} } }, "IC0662", /10\.(11|33)\./],
+  ["a leak to the tenant", { green: { transitOptions: {} } }, "IC0662", /10\.(11|33)\./],
+  ["the loss of its gateway", { change: loseGateway(1) }, "IC0101", /10\.(11|33)\.|r1-1|r2-2/],
+  ["the loss of the service's gateway", { change: loseGateway(2) }, "IC0101", /10\.(11|33)\.|r1-1|r2-2/],
+])("after %s, the findings of a tenant have no data of the others", async (_title, changes, code, others) => {
+  const deployment = await buildTenantHub(changes);
+  const [selected, whole] = [describeHub(deployment, "az1/r1-2"), describeHub(deployment)];
+  expect(selected.findings.map((finding) => finding.code)).toContain(code);
+  expect(JSON.stringify([selected.findings, selected.zones, selected.nextSteps])).not.toMatch(others);
+  const [page] = whole.tenants.flatMap((own) =>
+    own.name === "ts1/blue" ? selectTenantFindings(whole, own) : [],
+  );
+  expect(page?.findings.map((finding) => finding.code)).toContain(code);
+  const shown = page?.findings.map(({ text, fix, occurrences }) => [text, fix, occurrences]);
+  expect(JSON.stringify([shown, page?.nextSteps])).not.toMatch(others);
+});
+
+test("a route that waits for cron degrades only its own tenant", async () => {
+  const change: HubChanges["change"] = (fixture) => fixture.runFromCron("az1", "on-time");
+  const before = await buildTenantHub({ change });
+  const changed = await buildTenantHub({ change, blue: { networks: ["10.22.0.1/24", "10.22.1.1/24"] } });
+  const zones = [...changed.rows.zones.slice(0, 1), ...before.rows.zones.slice(1)];
+  const deployment = before.withRows({ zones });
+  expect(describeHub(deployment, "az1/r1-2").state).toBe("degraded");
+  const red = describeHub(deployment, "az1/r1-1");
+  expect(red.state).toBe("healthy");
+  expect(JSON.stringify(red)).not.toMatch(OTHER_TENANTS);
 });
 
 test("paths within a zone are counted, and delivered requests are not counted as blocked", async () => {

@@ -1,7 +1,5 @@
 import { defineCheck } from "#analysis/doctor/model/check";
 import type { Finding } from "#analysis/fixes/finding";
-import { traceFix } from "#analysis/fixes/fixes";
-import { describePathSet } from "#analysis/paths/descriptions";
 import { findPathRouter } from "#analysis/paths/path-routers";
 import type { PathGroup } from "#analysis/paths/paths";
 import { listEnds } from "#analysis/paths/paths";
@@ -9,6 +7,7 @@ import { sortPathSets } from "#analysis/paths/summary";
 import { analyzeReachability } from "#analysis/reachability/index";
 import { routerRef } from "#core/model/index";
 import { parsePrefix } from "#core/net/prefix";
+import { suggestArgv } from "#core/util/suggested-commands";
 import { listAttachedRouters } from "#deployment/domains/local-parts";
 import type { RouterMember } from "#deployment/domains/routing-domains";
 import { isForbidden, isMeantToReach } from "#deployment/domains/tenant-intent";
@@ -39,23 +38,24 @@ function reportLeak(deployment: DeploymentState, group: PathGroup): Finding | nu
   const links = listHubPorts(deployment, to).flatMap((receiver) =>
     senders.filter(({ transit }) => transit === receiver.transit).map((sender) => ({ receiver, sender })),
   );
-  const sources = group.sources.filter(({ prefix }) =>
+  const isRejected = group.sources.some(({ prefix }) =>
     links.every(
       ({ receiver, sender }) =>
         !admitsPrefixes(deployment, receiver, sender, [parsePrefix(prefix) ?? []].flat()),
     ),
   );
-  if (links.length === 0 || sources.length === 0) return null;
-  const trace = group.causes.find((cause) => cause.trace !== null)?.trace;
+  if (links.length === 0 || !isRejected) return null;
+  // Both tenants see the finding, so it has the addresses of neither.
+  const names = listEnds(group).map(({ zone, router }) => `${zone}/${router}`);
   return {
     zone: from.zone,
-    text: `requests from ${describePathSet({ ...group, sources })} arrive, although the receiver's filter rejects the sender's routes`,
+    text: `requests from ${names.join(" to ")} arrive, although the receiver's filter rejects the sender's routes`,
     rows: [from, to].flatMap(({ zone, uuid }) => {
       const router = deployment.loadedZones.get(zone)?.view.nb.Logical_Router.get(uuid);
       return router === undefined ? [] : routerRef(router);
     }),
     key: listEnds(group).flatMap(({ zone, router }) => [zone, router ?? ""]),
-    fix: trace ? [traceFix(trace)] : [],
+    fix: [{ zone: null, argv: suggestArgv("reachability") }],
   };
 }
 

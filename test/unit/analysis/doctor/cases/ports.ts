@@ -392,7 +392,7 @@ export const PORT_CASES: readonly CheckCase[] = [
         external_ids: { [SHARED_TRANSIT_KEY.name]: "true" },
       }),
     findings: ["IC0662 warning"],
-    fix: [TRACE],
+    fix: ["ic: ovn-icctl reachability"],
     // The routers of a private switch are one tenant.
     nearMiss: rejectRoutesInAz2,
     nearMissFindings: ["IC0508 warning"],
