@@ -9,7 +9,9 @@ import { listNetworkTenants } from "#deployment/domains/tenant-domains";
 import { isMeantToReach, listPartnerTenants } from "#deployment/domains/tenant-intent";
 import type { Tenant } from "#deployment/domains/tenants";
 import { findTenant, listTenants } from "#deployment/domains/tenants";
+import { getTenantSelection } from "#deployment/scope/selected-tenants";
 import type { DeploymentState } from "#deployment/state/deployment-state";
+import { isPeer } from "#deployment/state/deployment-state";
 import { findPathRouter } from "./path-routers.ts";
 import type { PathGroup, PathNetwork } from "./paths.ts";
 import { splitByRouter } from "./paths.ts";
@@ -77,6 +79,8 @@ export function summarizeTenantReach(
         for (const to of listEndTenants(deployment, group.transits, destinations))
           if (from.tenant !== to.tenant) addLink(from, to, state);
   }
+  for (const [from, to] of listUntracedPairs(deployment))
+    addLink({ tenant: from }, { tenant: to }, "unknown");
   const pairs = [...links].flatMap(([from, own]) => Array.from(own, ([to, link]) => ({ from, to, link })));
   const [bySource, byDestination] = [
     groupByKeys(pairs, ({ from }) => [from]),
@@ -95,6 +99,17 @@ export function summarizeTenantReach(
       reachedBy: describe(byDestination.get(tenant), "from"),
     }))
     .sort((a, b) => compareNatural(a.name, b.name));
+}
+
+/** Pairs each tenant that has a port in an unreadable zone with its partners. No path starts in such a zone. */
+function listUntracedPairs(deployment: DeploymentState): (readonly [Tenant, Tenant])[] {
+  const named = getTenantSelection(deployment)?.named;
+  const isUnreadable = (zone: string) =>
+    !deployment.loadedZones.has(zone) && !isPeer(deployment.zones.get(zone));
+  return listTenants(deployment)
+    .filter(({ ports }) => ports.some(({ zone }) => isUnreadable(zone)))
+    .flatMap((from) => listPartnerTenants(deployment, from).map((to) => [from, to] as const))
+    .filter(([from, to]) => from !== to && (named === undefined || named.has(from) || named.has(to)));
 }
 
 /** Lists the names of a tenant; see `TenantReach.names`. */

@@ -12,6 +12,7 @@ import { getDomainRows } from "../domains/domain-rows.ts";
 import type { ZoneRouter } from "../domains/local-parts.ts";
 import type { RoutingDomain, RoutingDomainMember } from "../domains/routing-domains.ts";
 import { findRoutingDomain, hasTransit, listRoutingDomains } from "../domains/routing-domains.ts";
+import { findSharedTransit } from "../domains/shared-transits.ts";
 import { uniteTenants } from "../domains/tenant-domains.ts";
 import { findTenant } from "../domains/tenants.ts";
 import { findTenantNameTransit, listNamedMembers, listTenantNames } from "../names/tenant-names.ts";
@@ -271,7 +272,7 @@ function findUnknownSwitchError(deployment: DeploymentState, text: string, rows:
   if (transit !== undefined)
     return listNamedMembers(deployment, text).length > 0
       ? null
-      : createUnknownNameError("tenant", text, [transit, ...listTenantNames(deployment, transit).sort()]);
+      : createUnknownTenantError(deployment, text, transit);
   const { icSb, zones } = rows;
   const { icNb } = deployment.ic;
   const known = [...icNb.Transit_Switch, ...icNb.Transit_Router].map((row) => row.name);
@@ -286,6 +287,22 @@ function findUnknownSwitchError(deployment: DeploymentState, text: string, rows:
   return expandTransitName(deployment, text).some(exists) || !deployment.isAvailable("icNb")
     ? null
     : createUnknownNameError("transit switch or transit router", text, known.sort());
+}
+
+/** The owner in a tenant's name is stored in its zone, so the name may be correct if that zone is unreadable. */
+function createUnknownTenantError(deployment: DeploymentState, text: string, transit: string) {
+  const unread = listUnavailableDatabases(deployment).find(({ zone }) =>
+    findSharedTransit(deployment, transit)?.ports.some((port) => port.zone === zone),
+  );
+  if (unread === undefined)
+    return createUnknownNameError("tenant", text, [transit, ...listTenantNames(deployment, transit).sort()]);
+  return new ProblemError(
+    toPrintable(`cannot locate tenant ${text}: cannot read zone ${unread.zone}: ${unread.reason}`),
+    {
+      code: "unreachable",
+      hints: [{ parts: ["select the whole switch with ", { option: "switches" }, " instead"] }],
+    },
+  );
 }
 
 function findUnknownRouterError(deployment: DeploymentState, text: string, rows: RowCollector) {

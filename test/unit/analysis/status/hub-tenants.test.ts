@@ -2,6 +2,7 @@
 import { afterEach, describe, expect, test, vi } from "vitest";
 import { buildMonitorDiagnosis } from "#analysis/monitoring/reports/monitor-diagnosis";
 import { listStateFaults } from "#analysis/monitoring/reports/state-faults";
+import { summarizeTenantReach } from "#analysis/paths/tenant-reach";
 import { listSelectedPaths } from "#analysis/status/attribution";
 import { diagnoseDeployment } from "#analysis/status/diagnose-deployment";
 import type { DeploymentStatus } from "#analysis/status/health";
@@ -9,9 +10,11 @@ import { computeStatus } from "#analysis/status/status";
 import { summarizeStatus } from "#analysis/status/verdict";
 import { buildStatusResults } from "#commands/icctl/health/results";
 import { selectDomains } from "#deployment/scope/select-domains";
+import { DeploymentState } from "#deployment/state/deployment-state";
 import type { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 import type { DeploymentPlan, TenantPlan } from "#test/harness/analysis/random-tenants";
 import { buildPlannedDeployment } from "#test/harness/analysis/random-tenants";
+import { buildUnreachable } from "#test/unit/deployment/state/dump-fixtures";
 import { Follower, TIMEOUT_MS } from "../monitoring/follower.ts";
 
 const PLAN: DeploymentPlan = {
@@ -140,6 +143,17 @@ test("a selection omits the paths between two partners of its tenant", async () 
   );
   expect(pairs).toEqual(expect.arrayContaining(["blue2 gold1", "gold1 svc"]));
   expect(pairs).not.toContain("blue2 svc");
+});
+
+test("a tenant in an unreadable zone is neither reported as isolated nor as misspelled", async () => {
+  const { dumps, rows } = await buildPlannedDeployment(PLAN);
+  const away = { nb: buildUnreachable("nb"), sb: buildUnreachable("sb") };
+  const zones = dumps.zones.map((zone, i) => (i === 0 ? { ...zone, ...away } : zone));
+  const all = new DeploymentState({ ...dumps, zones }, rows);
+  const reach = summarizeTenantReach(all, listSelectedPaths(all));
+  const service = reach.find(({ name }) => name === "hub/az2/svc");
+  expect(service?.reachedBy.map(({ state }) => state)).toEqual(["unknown", "unknown", "unknown"]);
+  expect(() => selectDomains(all, { switches: ["hub/gold"] })).toThrow(/az1/);
 });
 
 test("a leak is visible to both of its tenants, but not to a third", async () => {
