@@ -8,4 +8,4 @@ export type { ChangeEvent, ExplainedChange } from "./events.ts";
 export { buildChangeEvents } from "./events.ts";
 export { FlapDampener } from "./flap-dampener.ts";
 export type { ResourceKindName } from "./resources.ts";
-export { CHANGE_TABLES, getLearnedRouteNexthop, RESOURCE_KIND_NAMES } from "./resources.ts";
+export { CHANGE_TABLES, RESOURCE_KIND_NAMES } from "./resources.ts";

@@ -13,7 +13,11 @@ import {
   ZONE_OWNED_TABLES,
 } from "#core/model/index";
 import { OWNER_COLUMN } from "#core/model/rbac/index";
-import type { TenantShare } from "#deployment/domains/tenants";
+import { findPortByAddress } from "#deployment/domains/peer-networks";
+import type { RouterMember } from "#deployment/domains/routing-domains";
+import { listMemberTenantPorts } from "#deployment/domains/tenant-domains";
+import { isProviderOf } from "#deployment/domains/tenant-intent";
+import type { TenantPort, TenantShare } from "#deployment/domains/tenants";
 import { findRouteTenant, findTransitTenants, getTagShare } from "#deployment/domains/tenants";
 import type { AnyRowSource, DeploymentState, ZoneDumps, ZoneState } from "#deployment/state/deployment-state";
 import { getTable, isPeer } from "#deployment/state/deployment-state";
@@ -28,7 +32,7 @@ export interface Resource {
   /** The part of the resource that can change without affecting the resource's name. */
   readonly value: string;
   readonly transitSwitch?: string;
-  /** The name of the tenant of a port or an advertised route, if its switch is shared. */
+  /** The tenant of a port, an advertised route or a service's learned route, if its switch is shared. */
   readonly tenant?: string;
   /** The tag of that tenant, if route tags define tenants on the switch. */
   readonly tag?: string;
@@ -164,6 +168,19 @@ function describeTenant(owner: TenantShare | null | undefined): Pick<Resource, "
   return isKnown ? { tenant: owner.tenantName, ...(owner.tag && { tag: owner.tag }) } : {};
 }
 
+/** Returns the port at a next hop if the router serves that port's tenant. The route then concerns only that tenant. */
+function findClientPort(
+  deployment: DeploymentState,
+  router: RouterMember,
+  nexthop: string,
+): TenantPort | undefined {
+  return listMemberTenantPorts(deployment, router).flatMap(({ transit, tenant }) => {
+    const name = findPortByAddress(deployment, transit, nexthop, undefined)?.logical_port;
+    const port = findTransitTenants(deployment, transit)?.ports.get(name ?? "");
+    return port && isProviderOf(deployment, tenant, port.tenant) ? port : [];
+  })[0];
+}
+
 function getOwnerName({ ic }: DeploymentState, row: ZoneOwnerColumn): string {
   if ("source_availability_zone" in row) return row.source_availability_zone;
   return ic.icSb.Availability_Zone.follow(row.availability_zone)?.name ?? "?";
@@ -261,14 +278,18 @@ export const RESOURCE_KINDS: readonly ResourceKind[] = [
   ...ZONE_OWNED_KINDS,
   defineKind("learned route", "nb", "Logical_Router_Static_Route", (route, deployment, zone) => {
     const view = deployment.loadedZones.get(zone)?.view;
-    if (!view || !isLearnedRoute(route)) return [];
+    if (zone === null || !view || !isLearnedRoute(route)) return [];
     const { ip_prefix: prefix, nexthop } = route;
-    return findRoutersByStaticRoute(view, route).map(({ name: router }) => ({
-      name: `${prefix} via ${nexthop} in ${router}`,
-      value: "",
-      prefix,
-      router,
-    }));
+    return findRoutersByStaticRoute(view, route).map(({ _uuid: uuid, name: router }) => {
+      const client = findClientPort(deployment, { kind: "router", zone, uuid }, nexthop);
+      return {
+        name: `${prefix} via ${nexthop} in ${router}`,
+        value: "",
+        prefix,
+        router,
+        ...(client && { transitSwitch: client.transit, ...describeTenant(client) }),
+      };
+    });
   }),
 ];
 

@@ -171,7 +171,7 @@ test("watch and snapshot diff select a tenant of a hub by its name", async () =>
   const before = join(createTempDirectory(), "before.snap");
   await runOvnIc(sandbox, "snapshot", "save", before);
 
-  const { lines, end } = await startWatch(sandbox, "--switch=hub/red", "--kind=advertised-route", "--json");
+  const { lines, end } = await startWatch(sandbox, "--switch=hub/red", "--kind=learned-route", "--json");
   await addNetwork("blue", 93);
   expect(await runOvnIc(sandbox, "wait", "--route=10.93.0.0/24@az1/hub")).toMatchObject({ status: 0 });
   const compare = async (tenant: string) => {
@@ -185,7 +185,9 @@ test("watch and snapshot diff select a tenant of a hub by its name", async () =>
   await addNetwork("red", 94);
   await waitUntil(() => lines.length > 0, "an event is printed");
   await end();
-  expect(lines.map(parseJsonOutput)).toMatchObject([{ change: "added", tenant: "hub/red" }]);
+  expect(lines.map(parseJsonOutput)).toMatchObject([
+    { change: "added", tenant: "hub/red", prefix: "10.94.0.1/24" },
+  ]);
 });
 
 test("watch reports a database outage and only the changes made during it", async () => {

@@ -1,7 +1,7 @@
 import { Command } from "commander";
-import type { ResourceChange, ResourceDiff } from "#analysis/events/compare";
+import type { ResourceDiff } from "#analysis/events/compare";
 import type { DeploymentComparison } from "#analysis/events/index";
-import { compareDeployments, compareOtherColumns, getLearnedRouteNexthop } from "#analysis/events/index";
+import { compareDeployments, compareOtherColumns } from "#analysis/events/index";
 import { summarizeReachabilityChanges } from "#analysis/paths/descriptions";
 import type { ReachabilityChange } from "#analysis/paths/paths";
 import { compareReachability } from "#analysis/reachability/index";
@@ -17,7 +17,6 @@ import { selectPalette } from "#commands/shared/colors";
 import { shortenLines } from "#commands/shared/format/shorten";
 import { EXIT_STATUS, printJson, printVerdict, runSubcommand } from "#commands/shared/output";
 import { showProgress } from "#commands/shared/progress";
-import { joinKey } from "#core/model/index";
 import { toPrintable } from "#core/util/printable";
 import { setSuggestedSources } from "#core/util/suggested-commands";
 import { createNameAnnotator } from "#deployment/names/neutron-names";
@@ -25,7 +24,6 @@ import { EVERYTHING, readDeployment, readDumps } from "#deployment/reader/index"
 import { selectDomainsInBoth } from "#deployment/scope/select-domains";
 import type { TenantSelection } from "#deployment/scope/selected-tenants";
 import { getTenantSelection } from "#deployment/scope/selected-tenants";
-import type { DeploymentState } from "#deployment/state/deployment-state";
 import { listUnavailableDatabases } from "#deployment/state/deployment-state";
 
 interface DiffOptions extends DeploymentOptions {
@@ -71,13 +69,10 @@ async function runSnapshotDiff(a: string, b: string | undefined, options: DiffOp
   const deployments = [selected.before, selected.now] as const;
   const { differences, unknown } = compareDeployments(...deployments);
   const selections = deployments.flatMap((deployment) => getTenantSelection(deployment) ?? []);
-  const isForeignRoute = createForeignRouteTest(deployments);
   // Listeners and undeclared columns belong to no routing domain.
   const other = selector === null ? compareOtherColumns(before, now) : { changed: [], unknown: [] };
   const comparison: SnapshotComparison = {
-    differences: differences.flatMap((difference) =>
-      omitOtherTenants(difference, selections, isForeignRoute),
-    ),
+    differences: differences.flatMap((difference) => omitOtherTenants(difference, selections)),
     columns: other.changed,
     unknown: [...unknown, ...other.unknown],
     paths: compareReachability(...deployments).filter(
@@ -109,45 +104,16 @@ function isExcluded(
   return selections.length > 0 && selections.every(excludes);
 }
 
-/** Checks whether a router has learned a route that concerns only other tenants. */
-type ForeignRouteTest = (zone: string | null, route: ResourceChange) => boolean;
-
-/**
- * A selection includes a hub's service, which also learns the routes of the other tenants. If a named tenant learns
- * such a route, the route is a leak, and remains in the comparison.
- */
-function createForeignRouteTest(deployments: readonly DeploymentState[]): ForeignRouteTest {
-  const [foreign, own, namedRouters] = [new Set<string>(), new Set<string>(), new Set<string>()];
-  for (const deployment of deployments) {
-    const selection = getTenantSelection(deployment);
-    if (selection === null) continue;
-    for (const route of deployment.ic.icSb.Route)
-      (selection.excludesRoute(route) ? foreign : own).add(joinKey(route.ip_prefix, route.nexthop));
-    for (const { routers } of [...selection.named].flatMap(({ parts }) => parts))
-      for (const { zone, name } of routers) namedRouters.add(joinKey(zone, name ?? ""));
-  }
-  return (zone, route) => {
-    const key = joinKey(route.prefix ?? "", getLearnedRouteNexthop(route));
-    return foreign.has(key) && !own.has(key) && !namedRouters.has(joinKey(zone ?? "", route.router ?? ""));
-  };
-}
-
-function omitOtherTenants(
-  difference: ResourceDiff,
-  selections: readonly TenantSelection[],
-  isForeignRoute: ForeignRouteTest,
-): ResourceDiff[] {
-  const { kind, zone } = difference;
-  const resources = difference.resources
-    .filter((resource) => kind !== "learned route" || !isForeignRoute(zone, resource))
-    .filter(
-      ({ router, transitSwitch: transit = "", tenant }) =>
-        !isExcluded(selections, (selection) =>
-          tenant === undefined
-            ? selection.excludesRouter(zone, router)
-            : selection.excludesTenant({ transit, tenantName: tenant }),
-        ),
-    );
+function omitOtherTenants(difference: ResourceDiff, selections: readonly TenantSelection[]): ResourceDiff[] {
+  const { zone } = difference;
+  const resources = difference.resources.filter(
+    ({ router, transitSwitch: transit = "", tenant }) =>
+      !isExcluded(selections, (selection) =>
+        tenant === undefined
+          ? selection.excludesRouter(zone, router)
+          : selection.excludesTenant({ transit, tenantName: tenant }),
+      ),
+  );
   return resources.length === 0 ? [] : [{ ...difference, resources }];
 }
 

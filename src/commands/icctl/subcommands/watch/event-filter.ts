@@ -142,7 +142,7 @@ export class EventFilter {
     const transit = kind === "transit router" ? name : transitSwitch;
     const isIn = (members: DomainMembers) =>
       (transit !== undefined && members.hasTransit(transit, tenant)) ||
-      (router !== undefined && members.hasRouter(zone ?? "", router));
+      (router !== undefined && tenant === undefined && members.hasRouter(zone ?? "", router));
     // A change without a tenant can concern every tenant of its transit switch, so it matches if any of them is
     // selected. Examples are a change of the switch itself, and of a port whose tenant is unknown.
     const isShared = transit !== undefined && tenant === undefined && this.#included.hasTenantOn(transit);
