@@ -61,7 +61,8 @@ export function preferPrivate(deployment: DeploymentState, transits: readonly st
 }
 
 /** Returns the IC-NB row of a transit switch or transit router. */
-export function findTransitRow({ ic: { icNbIndexes } }: DeploymentState, name: string) {
+export function findTransitRow(deployment: DeploymentState, name: string) {
+  const { icNbIndexes } = deployment.ic;
   return icNbIndexes.transitSwitchByName.get(name) ?? icNbIndexes.transitRouterByName.get(name);
 }
 

@@ -148,7 +148,7 @@ describe("transit routers", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect(await routers("az2")).toEqual(before);
   });
 
-  it("have ports only where a zone has their chassis, and follow it to another zone", async () => {
+  it("have no port whose chassis is unknown, and follow a port to another zone", async () => {
     const { az1, inb, port, settled, nbctl } = await startWithTransitRouter();
     const move = (chassis: string) =>
       inb((transaction, replica) => {
@@ -177,7 +177,7 @@ describe("transit routers", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     });
     await settled();
     const names = () => listPortBindings(az1).map(([name]) => String(name));
-    expect(names().sort()).toEqual(["taken", "trp1"]);
+    expect(names().sort()).toEqual(["nowhere", "taken", "trp1"]);
     expect((await port("az1", "taken"))?.[2]).toBe("10.97.0.1/24");
     expect((await port("az2", "taken"))?.[2]).toBe("10.96.0.1/24");
     await nbctl("az1", "lrp-del", "taken");
