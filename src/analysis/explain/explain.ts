@@ -4,21 +4,13 @@
  */
 
 import type { RowRef } from "#core/model/index";
-import {
-  groupByKeys,
-  isLearnedRoute,
-  joinKey,
-  memoizeByIdentity,
-  networkKey,
-  STATIC_ROUTES_BY_NETWORK,
-} from "#core/model/index";
+import { groupByKeys, memoizeByIdentity, networkKey } from "#core/model/index";
 import type { Address } from "#core/net/prefix";
 import { parseAddress } from "#core/net/prefix";
 import { getDryRunView } from "#core/sync/plan/controller-view";
 import type { HeldRoute } from "#core/sync/reconcilers/index";
 import { listHeldRoutes } from "#core/sync/reconcilers/index";
 import { is, requireArguments } from "#core/util/arguments";
-import { selectDistinct } from "#core/util/group-by";
 import { getOrCreate } from "#core/util/maps";
 import { compareNatural } from "#core/util/natural-order";
 import type { DomainRows } from "#deployment/domains/domain-rows";
@@ -55,10 +47,6 @@ import {
   withMemoization,
 } from "#deployment/state/deployment-state";
 import { omitIgnoredOptions } from "#deployment/state/ignored-options";
-import type { BestRouteSelection } from "../routing/best-route.ts";
-import { selectBestRoute } from "../routing/best-route.ts";
-import type { Redistribution } from "../routing/redistribution.ts";
-import { findRedistribution } from "../routing/redistribution.ts";
 import type { RelatedAggregate } from "./aggregates.ts";
 import { checkLongestMatch, evaluateSuppressingAggregates, findRelatedAggregate } from "./aggregates.ts";
 import { isTransitRoute, omitUnrelatedFixes } from "./path-advice.ts";
@@ -69,8 +57,14 @@ import {
   listRoutePrefixes,
   resolveQueryNetwork,
 } from "./prefix-lookup.ts";
-import type { RouteOverride } from "./route-overrides.ts";
-import { findRouteOverrides, findSubnets } from "./route-overrides.ts";
+import { findSubnets } from "./route-overrides.ts";
+import type { RouterOutcome, RouteVerdict } from "./route-verdict.ts";
+import {
+  buildRouterOutcomes,
+  computeVerdict,
+  listLeftoverLearners,
+  selectBestLearnResults,
+} from "./route-verdict.ts";
 import type { AdvertisedCandidate } from "./rules/advertise-results.ts";
 import { evaluateAdvertising } from "./rules/advertise-results.ts";
 import {
@@ -79,8 +73,7 @@ import {
   isFilteredAsIntended,
   markPrivateNetworks,
 } from "./rules/filter-advice.ts";
-import type { LearnResult, LearnState } from "./rules/learn-results.ts";
-import { evaluateLearning, prefersDynamicRoute } from "./rules/learn-results.ts";
+import { evaluateLearning } from "./rules/learn-results.ts";
 import type { RoutePath } from "./rules/route-path.ts";
 import type { StaticPath } from "./static-paths.ts";
 import { listStaticPaths } from "./static-paths.ts";
@@ -88,22 +81,6 @@ import { findOwnMatch, getOwnRows, listSelectorTenants, listVisibleMatches } fro
 import { isOnTransitRouter } from "./transit-router-networks.ts";
 import type { UnattachedLearner } from "./unattached-learner.ts";
 import { findUnattachedLearner } from "./unattached-learner.ts";
-
-/**
- * The overall result of explaining a route.
- *
- * - `learned`: every eligible router in the available zones learned the route, or uses the aggregate that
- *   suppresses the route.
- * - `static`: the route is not exchanged, but every router that lacks it has a static route instead.
- * - `connected`: the network is on a port of a transit router, so every zone has the route without an exchange.
- * - `advertised`: the route is advertised, but no other router is eligible to learn it.
- * - `not-found`: no zone has the route, or only the discard route of an aggregate matches.
- * - `unknown`: a required database is unavailable.
- *
- * A router that has the prefix from a routing protocol is not eligible.
- */
-export type RouteVerdict =
-  "learned" | "static" | "connected" | "advertised" | "rejected" | "not-found" | "unknown";
 
 /**
  * The prefix to explain. The query can also specify the advertising routers (`from`) and the learning routers
@@ -160,19 +137,6 @@ export interface RouteExplanation {
   readonly failedComponents: readonly ZoneComponent[];
   /** The databases that are unavailable. If there are any, the explanation may be incomplete. */
   readonly unavailable: readonly UnavailableDatabase[];
-}
-
-/** Whether a router learns a prefix, and which route the router uses for that prefix. */
-export interface RouterOutcome {
-  readonly zone: string;
-  readonly router: string | null;
-  readonly state: LearnState;
-  /** The router's route selection for the network; null if the zone's databases are unavailable. */
-  readonly bestRoute: BestRouteSelection | null;
-  /** The routes and policies that divert traffic from the learned route. */
-  readonly overrides: readonly RouteOverride[];
-  /** null if the router does not use dynamic routing. */
-  readonly redistribution: Redistribution | null;
 }
 
 /**
@@ -638,67 +602,4 @@ function buildAggregatePaths(
           : path.learnResults.map((result) => checkLongestMatch(deployment, result, network, route)),
     }));
   });
-}
-
-const LEARN_STATE_ORDER: readonly LearnState[] = ["learned", "unknown", "rejected", "not-reached"];
-
-function selectBestLearnResults(paths: readonly RoutePath[]): LearnResult[] {
-  return selectDistinct(
-    paths.flatMap(({ learnResults }) => learnResults),
-    ({ zone, router }) => joinKey(zone, router ?? ""),
-    ({ state }) => LEARN_STATE_ORDER.indexOf(state),
-  );
-}
-
-type RouterState = Pick<LearnResult, "zone" | "router" | "state" | "learned">;
-
-/**
- * Lists the routers that still have a learned route to a network even though no zone advertises the network.
- */
-function listLeftoverLearners(domain: DomainRows, network: string, to: RouterSelector | null): RouterState[] {
-  return domain
-    .listRouters()
-    .filter(({ zone, router }) => matchesSelector(to, zone, router.name))
-    .filter(({ view, router }) => STATIC_ROUTES_BY_NETWORK.find(view, router, network).some(isLearnedRoute))
-    .map(({ zone, router }) => ({ zone, router: router.name, state: "not-reached", learned: null }));
-}
-
-function buildRouterOutcomes(
-  { loadedZones }: DeploymentState,
-  network: string,
-  results: readonly RouterState[],
-  parts: ReadonlySet<string>,
-): RouterOutcome[] {
-  return results.map(({ zone, router: name, state, learned }): RouterOutcome => {
-    // If the router learned an aggregate, the route's prefix is less specific than the network.
-    const routed = learned === null ? network : networkKey(learned.name);
-    const view = loadedZones.get(zone)?.view;
-    const router = name === null ? undefined : view?.nb.Logical_Router.index("name").find(name)[0];
-    const isKnown = view !== undefined && router !== undefined;
-    return {
-      zone,
-      router: name,
-      state,
-      bestRoute: isKnown ? selectBestRoute(view, router, routed) : null,
-      overrides:
-        isKnown && state === "learned" ? findRouteOverrides(view, router, network, parts, routed) : [],
-      redistribution: isKnown ? findRedistribution(view, router, routed) : null,
-    };
-  });
-}
-
-function computeVerdict(
-  paths: readonly RoutePath[],
-  peers: readonly string[],
-  isPartlyUnavailable: boolean,
-): RouteVerdict {
-  if (paths.length === 0) return isPartlyUnavailable ? "unknown" : "not-found";
-  const results = selectBestLearnResults(paths).filter(
-    (result) => !prefersDynamicRoute(result) && !peers.includes(result.zone),
-  );
-  const states = new Set(results.map(({ state }) => state));
-  if (states.has("rejected") || states.has("not-reached")) return "rejected";
-  if (states.has("learned")) return "learned";
-  if (states.has("unknown")) return "unknown";
-  return paths.some(({ advertised }) => advertised !== null) ? "advertised" : "rejected";
 }

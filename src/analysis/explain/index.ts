@@ -14,10 +14,11 @@
 
 export type { RelatedAggregate } from "./aggregates.ts";
 export { findBlockingOption, isPropagationPending, PARTICIPATION_RULES } from "./blocking-rules.ts";
-export type { RouteExplanation, RouteQuery, RouterOutcome, RouteSummary, RouteVerdict } from "./explain.ts";
+export type { RouteExplanation, RouteQuery, RouteSummary } from "./explain.ts";
 export { explainRoute, explainRouteInTenants, summarizeRoutes } from "./explain.ts";
 export type { NearbyPrefix } from "./prefix-lookup.ts";
 export type { RouteOverride } from "./route-overrides.ts";
+export type { RouterOutcome, RouteVerdict } from "./route-verdict.ts";
 export { isFilteredAsIntended } from "./rules/filter-advice.ts";
 export type { RoutePath } from "./rules/route-path.ts";
 export type { StaticPath } from "./static-paths.ts";

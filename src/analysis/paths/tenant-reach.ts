@@ -88,13 +88,13 @@ export function summarizeTenantReach(
   ];
   const describe = (own: typeof pairs | undefined, other: "from" | "to") =>
     (own ?? [])
-      .map((pair) => ({ tenant: listTenantNames(pair[other])[0] ?? "", ...pair.link }))
+      .map((pair) => ({ tenant: listStatusNames(pair[other])[0] ?? "", ...pair.link }))
       .sort((a, b) => compareNatural(a.tenant, b.tenant));
   return listTenants(deployment)
     .filter(isShown)
     .map((tenant) => ({
-      name: listTenantNames(tenant)[0] ?? "",
-      names: listTenantNames(tenant),
+      name: listStatusNames(tenant)[0] ?? "",
+      names: listStatusNames(tenant),
       reaches: describe(bySource.get(tenant), "to"),
       reachedBy: describe(byDestination.get(tenant), "from"),
     }))
@@ -113,7 +113,7 @@ function listUntracedPairs(deployment: DeploymentState): (readonly [Tenant, Tena
 }
 
 /** Lists the names of a tenant; see `TenantReach.names`. */
-export const listTenantNames = memoizeByIdentity(
+export const listStatusNames = memoizeByIdentity(
   ({ privateTransits, ports, parts }: Tenant): readonly string[] => {
     const names = new Set([
       ...privateTransits,

@@ -6,8 +6,8 @@ import { DEPLOYMENT } from "#deployment/state/deployment-state";
 import { groupByCause } from "../doctor/causes.ts";
 import type { BaselineOptions, DoctorReport } from "../doctor/run/run-checks.ts";
 import { BASELINE_OPTIONS, DOCTOR_CHECKS } from "../doctor/run/run-checks.ts";
-import { checkSelectedTenants } from "./attribution.ts";
 import type { StatusReport } from "./health.ts";
+import { checkSelectedTenants } from "./selected-findings.ts";
 import { deriveStatus, selectShownStatus } from "./status.ts";
 
 /** The result of `diagnoseDeployment`. */

@@ -28,10 +28,11 @@ import { countPaths } from "../paths/paths.ts";
 import type { LossCounts, PathCounts } from "../paths/summary.ts";
 import { listObservedTunnels } from "../trace/index.ts";
 import type { AttributedFinding } from "./attribution.ts";
-import { attributeFindings, checkSelectedTenants, selectTransitStatuses } from "./attribution.ts";
+import { attributeFindings } from "./attribution.ts";
 import { assessCauses, findWorst, toUnknownHealth } from "./finding-health.ts";
 import type { DeploymentStatus, StatusReport, TenantStatus, ZoneStatus } from "./health.ts";
 import { getWorstState, isDoubtful, listUnavailableIc } from "./health.ts";
+import { checkSelectedTenants, selectTransitStatuses } from "./selected-findings.ts";
 import { deriveTenantStatuses } from "./tenant-states.ts";
 import { deriveZoneStatus, markIfAffected } from "./zone-states.ts";
 

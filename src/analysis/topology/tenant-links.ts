@@ -4,7 +4,7 @@ import { listTenants } from "#deployment/domains/tenants";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { PathGroup } from "../paths/paths.ts";
 import type { TenantLink } from "../paths/tenant-reach.ts";
-import { listTenantNames, summarizeTenantReach } from "../paths/tenant-reach.ts";
+import { listStatusNames, summarizeTenantReach } from "../paths/tenant-reach.ts";
 import type { TopologyTenant } from "./model.ts";
 
 /**
@@ -24,7 +24,7 @@ export function addTenantLinks(
   const selected = new Set(
     listTenants(deployment)
       .filter(({ ports }) => zones.length === 0 || ports.some(({ zone }) => zones.includes(zone)))
-      .flatMap(listTenantNames),
+      .flatMap(listStatusNames),
   );
   const rows = new Map(
     summarizeTenantReach(deployment, paths).flatMap((row) => row.names.map((name) => [name, row] as const)),

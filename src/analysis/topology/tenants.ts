@@ -5,7 +5,7 @@ import { findTenant, listTenantPorts } from "#deployment/domains/tenants";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { PathCounts } from "../paths/summary.ts";
 import { countByVerdict } from "../paths/summary.ts";
-import { listTenantNames } from "../paths/tenant-reach.ts";
+import { listStatusNames } from "../paths/tenant-reach.ts";
 import type { DeploymentStatus, TenantStatus } from "../status/health.ts";
 import { HEALTH_STATES } from "../status/health.ts";
 import { listNextSteps } from "../status/next-steps.ts";
@@ -47,7 +47,7 @@ export function buildTenants(
     const datapath = transitsByName.get(transit)?.find((other) => other.kind === kind);
     const ports = transit === name ? undefined : listTenantPorts(deployment, { transit, tenantName: name });
     const tenant = ports ? ports[0]?.tenant : findTenant(deployment, { kind: `transit-${kind}`, name });
-    const partners = tenant?.ports.length && listPartnerTenants(deployment, tenant).flatMap(listTenantNames);
+    const partners = tenant?.ports.length && listPartnerTenants(deployment, tenant).flatMap(listStatusNames);
     const findings = [
       ...(ports
         ? findingIndex.omitOtherTenants(datapath?.findings ?? [], [name])

@@ -3,7 +3,7 @@
 import type { DoctorCheck, DoctorFinding, Mute } from "#analysis/doctor/index";
 import { applyMutes, DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { listFixEdits } from "#analysis/fixes/automatic-fixes";
-import { omitOtherTenants } from "#analysis/status/attribution";
+import { omitOtherTenants } from "#analysis/status/selected-findings";
 import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import type { Hint, Problem } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";

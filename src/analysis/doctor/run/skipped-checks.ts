@@ -188,7 +188,7 @@ function getAssertionCheck({ assertion }: AssertionResult): DoctorCheck {
 }
 
 /**
- * @internal Returns an entry for each transit switch, or tenant by tag, that has an assertion with an unknown
+ * @internal Returns an entry for each transit switch, or tenant of one, that has an assertion with an unknown
  * result. Such a switch or tenant is not known to be healthy.
  */
 export function listUnknownAssertions(

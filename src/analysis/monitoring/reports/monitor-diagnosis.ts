@@ -8,12 +8,12 @@ import { isSkippedForScope, listUnknownLosses } from "#analysis/doctor/run/skipp
 import type { PathGroup } from "#analysis/paths/paths";
 import { countByGrade, countByVerdict, noteLocalPaths } from "#analysis/paths/summary";
 import { countAssertions } from "#analysis/reachability/index";
+import { attributeFindings } from "#analysis/status/attribution";
 import {
-  attributeFindings,
   isSelectedAssertion,
   omitOtherTenants,
   selectTransitStatuses,
-} from "#analysis/status/attribution";
+} from "#analysis/status/selected-findings";
 import { inheritTunnelResults, listObservedFaults } from "#analysis/trace/index";
 import { groupByKeys } from "#core/util/group-by";
 import { listRowDomains } from "#deployment/domains/row-domains";

@@ -2,7 +2,7 @@
 
 import type { DoctorCheck, DoctorReport, Mute, MutedDiagnosis } from "#analysis/doctor/index";
 import { applyMutes, confirmFindings } from "#analysis/doctor/index";
-import { checkSelectedTenants, omitOtherTenants } from "#analysis/status/attribution";
+import { checkSelectedTenants, omitOtherTenants } from "#analysis/status/selected-findings";
 import { getCommandClock } from "#commands/shared/command-clock";
 import { toTimeoutMs } from "#commands/shared/seconds";
 import { getResponseTimeout } from "#core/connection/timeouts";

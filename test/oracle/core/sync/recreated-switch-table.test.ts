@@ -235,8 +235,8 @@ const OPERATIONS = {
 
 type Row = readonly [keyof typeof OPERATIONS, Arrangement];
 
-const ALL_ROWS = Object.keys(OPERATIONS).flatMap((operation) =>
-  Object.keys(ARRANGEMENTS).map((arrangement) => [operation, arrangement] as unknown as Row),
+const ALL_ROWS = (Object.keys(OPERATIONS) as Row[0][]).flatMap((operation) =>
+  (Object.keys(ARRANGEMENTS) as Arrangement[]).map((arrangement): Row => [operation, arrangement]),
 );
 /** The rows that run outside `npm run test:long`. */
 const SAMPLE_ROWS: Row[] = [

@@ -2,10 +2,11 @@
 import { describe, expect, test } from "vitest";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { explainRoute, listFailedRules, listRoutes } from "#analysis/explain/index";
-import { attributeFindings, omitOtherTenants } from "#analysis/status/attribution";
+import { attributeFindings } from "#analysis/status/attribution";
 import { listFaultOwners } from "#analysis/status/fault-owners";
 import { listGateways } from "#analysis/status/gateways";
 import type { DeploymentStatus } from "#analysis/status/health";
+import { omitOtherTenants } from "#analysis/status/selected-findings";
 import { computeStatus, deriveStatus, selectShownStatus } from "#analysis/status/status";
 import { buildTopology } from "#analysis/topology/index";
 import { selectDomains } from "#deployment/scope/select-domains";

@@ -2,9 +2,9 @@
 import { describe, expect, test } from "vitest";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { listRoutes } from "#analysis/explain/index";
-import { listSelectedPaths } from "#analysis/status/attribution";
 import { diagnoseDeployment } from "#analysis/status/diagnose-deployment";
 import { listGateways } from "#analysis/status/gateways";
+import { listSelectedPaths } from "#analysis/status/selected-findings";
 import { computeStatus } from "#analysis/status/status";
 import { buildTopology } from "#analysis/topology/index";
 import { DomainMembers } from "#commands/icctl/subcommands/watch/domain-members";
