@@ -24,7 +24,7 @@ import { FixTestbed, listZoneViews } from "./fix-testbed.ts";
 function isRunnable(command: string): boolean {
   const hasPlaceholder = /(?<![\w-])(?!NAT )[A-Z][A-Z_]+(?![\w-])/.test(command);
   return (
-    /^\w+: ovn-(\S*[ns]bctl(?! list)|icctl(?! trace| route| status| ipam list| gateway ping)) /.test(
+    /^\w+: ovn-(\S*[ns]bctl(?! list)|icctl(?! trace| route| status| reachability| ipam list| gateway ping)) /.test(
       command,
     ) && !hasPlaceholder
   );
