@@ -105,12 +105,12 @@ describe("faults", { timeout: TIMEOUT_MS }, () => {
     );
   });
 
-  test("a router without its switch port is reported as detached", async () => {
+  test("a router without its switch port stays in its tenant, with its paths and its fix", async () => {
     const sandbox = await getSandbox();
     await sandbox.run("ovn-nbctl", ["--wait=sb", "lsp-del", inAz2(7).switchPort], "az2");
-    expect((await runShort("status")).text).toMatch(
-      /^2 of 44 transit switches have failed: ts-t7, ts-t42; 1 detached router has failed: az2\/vpc-t7\.\n/,
-    );
+    const { text } = await runShort("status");
+    expect(text).toMatch(/^2 of 44 transit switches have failed: ts-t7, ts-t42; 4 paths are broken\.\n/);
+    expect(text).toContain("Next, for ts-t7 (IC0414)");
   });
 
   test("the loss of gateways that all tenants use counts against their zone", async () => {
