@@ -301,9 +301,9 @@ describe.sequential("3 attached and 200 other tenants", () => {
     const countPaths = () => monitor.read("ovn_ic_paths");
     expect(await countPaths()).toEqual({ reachable: 4, blocked: 2 });
     expect(await runOvnIc(sandbox, "attach", "az1/vpc-u1", "ts-t1", "--yes")).toMatchObject({ status: 0 });
-    await sandbox.run("ovn-sbctl", ["lsp-bind", "cr-lrp-vpc-u1-ts-t1", "az1-gw2"], "az1");
+    await sandbox.run("ovn-sbctl", ["lsp-bind", "cr-lrp-vpc-u1-ts-t1", "az1-gw1"], "az1");
     // Only a path that the monitor has seen working can be lost.
-    await expectEventually(countPaths, { reachable: 6, blocked: 2 });
+    await expectEventually(countPaths, { reachable: 8, blocked: 2 });
     const baseline = await takeSnapshot("attached");
     // Without its gateways and its reserved address, the router no longer looks attached.
     await nbctl(
