@@ -15,7 +15,7 @@ export function renderPrefixHealth({ paths, tenantState }: PrefixHealth): HTMLEl
       : render("off", "blocked", "no paths");
   if (paths.has("broken")) return render("failed", "broken");
   if (paths.has("partly-broken")) return render("warning", "broken");
-  if (paths.has("one-way")) return render("warning", "one-way");
+  if (paths.has("one-way-leak")) return render("warning", "one-way");
   if (paths.has("unknown") || paths.has("peer")) return render("unknown", "unknown");
   return paths.has("reachable") ? render("ok", "reachable") : render("off", "blocked");
 }

@@ -18,10 +18,11 @@ import { renderHtmlTable } from "./table.ts";
 const VERDICT_STYLES: Readonly<Record<ShownVerdict, readonly [icon: IconName, className: string]>> = {
   broken: ["failed", "broken"],
   "partly-broken": ["warning", "broken"],
-  "one-way": ["warning", "one-way"],
+  "one-way-leak": ["warning", "one-way"],
   unknown: ["unknown", "unknown"],
   reachable: ["ok", "reachable"],
   peer: ["unknown", "reachable"],
+  "one-way": ["off", "blocked"],
   blocked: ["off", "blocked"],
   "not-connected": ["off", "blocked"],
 };
@@ -102,6 +103,7 @@ function isLeak({ isUnintended, isOneWay, verdict }: TopologySource): boolean {
 }
 
 function labelVerdict(verdict: ShownVerdict): string {
+  if (verdict === "one-way-leak") return "leaking one way";
   return verdict === "one-way" ? "open one way" : formatVerdict(verdict);
 }
 

@@ -38,7 +38,7 @@ export function createLinkStatusLookup(
     const isAtFault = hasBrokenPath && index.getFindings(port).some(({ paths }) => paths !== undefined);
     if (isAtFault || verdicts.has("broken") || verdicts.has("partly-broken")) return "broken";
     if (verdicts.has("unknown") || index.zones.get(port.zone)?.loaded !== true) return "unknown";
-    const isOpen = verdicts.has("reachable") || verdicts.has("peer") || verdicts.has("one-way");
+    const isOpen = [...verdicts].some((verdict) => verdict !== "blocked" && verdict !== "not-connected");
     return verdicts.size === 0 || isOpen ? "default" : "blocked";
   };
   return (attached) => {

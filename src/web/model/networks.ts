@@ -119,9 +119,9 @@ export function rankHealth({ paths, tenantState }: PrefixHealth): number {
     paths.has("broken"),
     paths.has("partly-broken"),
     ...PROBLEM_STATES.map((state) => state === tenantState),
-    paths.has("one-way"),
+    paths.has("one-way-leak"),
     paths.has("unknown"),
-    paths.has("blocked"),
+    paths.has("blocked") || paths.has("one-way"),
     true,
   ].indexOf(true);
 }

@@ -9,20 +9,25 @@ import type {
 import { VERDICT_ORDER } from "#analysis/topology/path-verdicts";
 import { parsePrefix, prefixContains } from "#core/net/prefix";
 
-/** A verdict, or `one-way` in place of a verdict that would suggest isolation although requests arrive. */
-export type ShownVerdict = PathVerdict | "one-way";
+/**
+ * A verdict, or a replacement for one that would suggest isolation although requests arrive. That is a warning only if
+ * the ends are not meant to reach each other: within a tenant, it is the effect of an ACL or of a reused network.
+ */
+export type ShownVerdict = PathVerdict | "one-way" | "one-way-leak";
 
 /** All values of `ShownVerdict`, in the order in which they represent a pair of zones. */
-export const SHOWN_VERDICTS = VERDICT_ORDER.flatMap((verdict): ShownVerdict[] =>
-  verdict === "unknown" ? ["one-way", verdict] : [verdict],
-);
+export const SHOWN_VERDICTS = VERDICT_ORDER.flatMap((verdict): ShownVerdict[] => {
+  if (verdict === "unknown") return ["one-way-leak", verdict];
+  return verdict === "blocked" ? ["one-way", verdict] : [verdict];
+});
 
 /** The number of paths that have each verdict. */
 export type VerdictCounts = ReadonlyMap<ShownVerdict, number>;
 
 /** Returns the verdict with which some paths are shown and counted. */
-export function getShownVerdict({ verdict, isOneWay }: TopologySource): ShownVerdict {
-  return isOneWay && (verdict === "blocked" || verdict === "not-connected") ? "one-way" : verdict;
+export function getShownVerdict({ verdict, isOneWay, isUnintended }: TopologySource): ShownVerdict {
+  if (!isOneWay || (verdict !== "blocked" && verdict !== "not-connected")) return verdict;
+  return isUnintended ? "one-way-leak" : "one-way";
 }
 
 /**

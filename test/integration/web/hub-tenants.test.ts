@@ -139,7 +139,7 @@ test("requests that reach another tenant are not shown as blocked", async () => 
   onTestFinished(async () => void (await nbctl("az1", "lr-route-del red 10.22.0.0/24")));
   const html = await topology("--format=html");
   const [first] = await readRows(await openPage(html, "#/switch/hub"), "Paths");
-  expect(first).toMatch(/^az1 \/ red .* az2 \/ blue .*open one way.*not intended/);
+  expect(first).toMatch(/^az1 \/ red .* az2 \/ blue .*leaking one way.*not intended/);
   expect(await readRows(await openPage(html, "#/switch/hub%2Fblue"), "Traffic with other tenants")).toEqual([
     expect.stringMatching(/services \| hub\/red \(no reply; not intended\), hub\/az2\/services$/),
   ]);

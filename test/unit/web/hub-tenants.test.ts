@@ -139,7 +139,7 @@ test("paths within a zone are counted, and delivered requests are not counted as
         zone,
       ),
     );
-  expect(countLocal("az1")).toMatchObject({ "one-way": 1 });
+  expect(countLocal("az1")).toMatchObject({ "one-way-leak": 1 });
   expect(countLocal("az2")).toEqual({ reachable: 2 });
 });
 
