@@ -5,7 +5,7 @@ import { formatAddress, formatSupernet, parsePrefix } from "#core/net/prefix";
 import type { Route } from "#core/schema/ic-sb";
 import type { DomainRows } from "#deployment/domains/domain-rows";
 import { getDomainRows } from "#deployment/domains/domain-rows";
-import { getTenantDomain, uniteTenants } from "#deployment/domains/tenant-domains";
+import { getTenantDomain, listNamedRouters, uniteTenants } from "#deployment/domains/tenant-domains";
 import type { Tenant } from "#deployment/domains/tenants";
 import { findRouteTenant, findTenant, listTenantPorts } from "#deployment/domains/tenants";
 import type { RouterSelector } from "#deployment/names/router-selector";
@@ -16,9 +16,9 @@ import { createLazyNetworks, resolveQueryNetwork } from "./prefix-lookup.ts";
 /** Lists the tenants of the routers that a selector names. The list is empty if it names only a zone. */
 export function listSelectorTenants(deployment: DeploymentState, selector: RouterSelector | null): Tenant[] {
   if (selector?.router == null) return [];
-  const { zone, router } = selector;
-  const rows = deployment.loadedZones.get(zone)?.view.nb.Logical_Router.index("name").find(router) ?? [];
-  return rows.flatMap(({ _uuid: uuid }) => findTenant(deployment, { kind: "router", zone, uuid }) ?? []);
+  return listNamedRouters(deployment, selector.zone, selector.router).flatMap(
+    (member) => findTenant(deployment, member) ?? [],
+  );
 }
 
 /** Returns the routers and routes of some tenants, without those of the tenants that they are meant to reach. */

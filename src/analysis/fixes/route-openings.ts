@@ -2,9 +2,9 @@
  * Decides whether a change to a route option may be suggested. The decision depends on all routes that the change
  * admits, because an entry for one router can also match the prefix of a third tenant.
  */
+
 import type { ZoneView } from "#core/model/index";
 import { joinKey, listAttachedTransitSwitches, memoizeByIdentity, networkKey } from "#core/model/index";
-import { findAdvertisingPort } from "#core/model/routing/next-hops";
 import type { Prefix } from "#core/net/prefix";
 import { formatSupernet, parsePrefix, prefixContains, prefixesOverlap } from "#core/net/prefix";
 import { parsePrefixList, prefixListMatches } from "#core/net/prefix-list";
@@ -37,12 +37,12 @@ import { learnsTag } from "#deployment/domains/route-tags";
 import type { SharedPort } from "#deployment/domains/shared-transits";
 import { listTransitSwitchPorts } from "#deployment/domains/shared-transits";
 import {
+  arePartners,
   isMeantToReach,
   listAssertionsBetween,
-  listPartnerTenants,
   toRouter,
 } from "#deployment/domains/tenant-intent";
-import { toFilteredPort } from "#deployment/domains/tenant-routes";
+import { groupRoutesByPort, toFilteredPort } from "#deployment/domains/tenant-routes";
 import { findTransitTenants, hasTenants } from "#deployment/domains/tenants";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { ZONE_OPTION_CONDITION } from "./fixes.ts";
@@ -193,7 +193,7 @@ function maySend(deployment: DeploymentState, from: Member, to: Member): boolean
     return isMeantToReach(deployment, toRouter(from), toRouter(to));
   // The router of a port that was not read can be unknown.
   const [own, other] = [from, to].map((port) => findPortTenant(deployment, port));
-  return own === undefined || other === undefined || listPartnerTenants(deployment, own).includes(other);
+  return own === undefined || other === undefined || arePartners(deployment, own, other);
 }
 
 /** Returns undefined on a private switch, all of whose ports have one tenant. */
@@ -266,9 +266,7 @@ function getSwitchOffers(deployment: DeploymentState, name: string): SwitchOffer
       ...port,
       filters: toFilteredPort(deployment, port),
     }));
-    const routesByPort = groupByKeys(deployment.ic.icSbIndexes.routeBySwitch.find(name), (route) => [
-      findAdvertisingPort(deployment.ic, route)?.logical_port,
-    ]);
+    const routesByPort = groupRoutesByPort(deployment, name);
     const listOwn = memoizeByIdentity((advertiser: Member): Offer[] => {
       const { filters } = advertiser;
       if (filters.local !== undefined)

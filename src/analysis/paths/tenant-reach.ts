@@ -1,4 +1,5 @@
 /** Summarizes the paths by tenant, to show an auditor whose requests arrive where. */
+
 import { memoizeByIdentity } from "#core/model/index";
 import { groupByKeys } from "#core/util/group-by";
 import { getOrCreate } from "#core/util/maps";
@@ -6,7 +7,7 @@ import { compareNatural } from "#core/util/natural-order";
 import type { RouterMember } from "#deployment/domains/routing-domains";
 import { listTransits } from "#deployment/domains/routing-domains";
 import { listNetworkTenants } from "#deployment/domains/tenant-domains";
-import { isMeantToReach, listPartnerTenants } from "#deployment/domains/tenant-intent";
+import { arePartners, isMeantToReach, listPartnerTenants } from "#deployment/domains/tenant-intent";
 import type { Tenant } from "#deployment/domains/tenants";
 import { findTenant, listTenants } from "#deployment/domains/tenants";
 import { getTenantSelection } from "#deployment/scope/selected-tenants";
@@ -134,7 +135,7 @@ function findLinkState(group: PathGroup): TenantLink["state"] | null {
 function isIntended(deployment: DeploymentState, from: TenantEnd, to: TenantEnd): boolean {
   return from.router && to.router
     ? isMeantToReach(deployment, from.router, to.router)
-    : listPartnerTenants(deployment, from.tenant).includes(to.tenant);
+    : arePartners(deployment, from.tenant, to.tenant);
 }
 
 /** Lists the tenants of the networks at one end of a set of paths, which share their zone and their router. */

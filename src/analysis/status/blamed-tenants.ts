@@ -2,7 +2,7 @@
 
 import { getOrCreate } from "#core/util/maps";
 import { listNetworkTenants, listRowTenantPorts } from "#deployment/domains/tenant-domains";
-import { isProviderOf, listPartnerTenants } from "#deployment/domains/tenant-intent";
+import { arePartners, isProviderOf } from "#deployment/domains/tenant-intent";
 import type { Tenant, TenantPort } from "#deployment/domains/tenants";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { listSummarizedPaths } from "../doctor/assessment/broken-paths.ts";
@@ -30,10 +30,11 @@ export function blameTenants(deployment: DeploymentState, finding: DoctorFinding
   if (ports.length === 0) return NO_BLAME;
   const owners = new Set(ports.map(({ tenant }) => tenant));
   const ends = groupPathEnds(deployment, finding);
-  const isIntended = (a: Tenant, b: Tenant) => listPartnerTenants(deployment, a).includes(b);
   const losers = new Set(
     [...ends].flatMap(([tenant, others]) =>
-      [...others].some((other) => isIntended(tenant, other) && !isProviderOf(deployment, tenant, other))
+      [...others].some(
+        (other) => arePartners(deployment, tenant, other) && !isProviderOf(deployment, tenant, other),
+      )
         ? tenant
         : [],
     ),

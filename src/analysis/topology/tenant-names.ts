@@ -3,12 +3,15 @@
  * selects by these labels, and has no rule of its own.
  */
 
-import { memoizeByIdentity } from "#core/model/index";
 import { listNearestTransits } from "#deployment/domains/local-parts";
 import type { RouterMember } from "#deployment/domains/routing-domains";
 import { findSharedTransit } from "#deployment/domains/shared-transits";
-import { listMemberTenantPorts, listNetworkTenants } from "#deployment/domains/tenant-domains";
-import { listPartnerTenants, toRouter } from "#deployment/domains/tenant-intent";
+import {
+  listMemberTenantPorts,
+  listNamedRouters,
+  listNetworkTenants,
+} from "#deployment/domains/tenant-domains";
+import { arePartners, toRouter } from "#deployment/domains/tenant-intent";
 import type { Tenant, TenantPort } from "#deployment/domains/tenants";
 import { findTenant } from "#deployment/domains/tenants";
 import type { DeploymentState } from "#deployment/state/deployment-state";
@@ -46,9 +49,11 @@ export function listEndTenants(
       tenant,
       names: tenant.ports.flatMap((port) => (port.zone === zone ? port.tenantName : [])),
     }));
-  const named = deployment.loadedZones.get(zone)?.view.nb.Logical_Router.index("name").find(name) ?? [];
-  return (routerId === undefined ? named.map(({ _uuid }) => _uuid) : [routerId]).flatMap((uuid) => {
-    const router = { kind: "router", zone, uuid } as const;
+  const routers =
+    routerId === undefined
+      ? listNamedRouters(deployment, zone, name)
+      : [toRouter({ zone, router: routerId })];
+  return routers.flatMap((router) => {
     const tenant = findTenant(deployment, router);
     if (!tenant?.ports.length) return [];
     const reached = listMemberTenantPorts(deployment, router);
@@ -68,16 +73,12 @@ export function namePathTenants(
   const isIntended =
     sources.length === 0 ||
     destinations.length === 0 ||
-    sources.some(({ tenant }) => destinations.some((to) => getPartners(deployment)(tenant).has(to.tenant)));
+    sources.some(({ tenant }) => destinations.some((to) => arePartners(deployment, tenant, to.tenant)));
   const names = [...sources, ...destinations].flatMap((end) => end.names);
   return isIntended
     ? { tenants: [...new Set([...transits, ...names])] }
     : { tenants: shared, isUnintended: true };
 }
-
-const getPartners = memoizeByIdentity((deployment: DeploymentState) =>
-  memoizeByIdentity((tenant: Tenant) => new Set(listPartnerTenants(deployment, tenant))),
-);
 
 function listPrivateTransits(deployment: DeploymentState, router: RouterMember): string[] {
   return listNearestTransits(deployment, router).filter(

@@ -1,7 +1,7 @@
 /** Reads the route tags of router ports. Tags separate routes, not packets. */
 import { ROUTE_TAG_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouterPort } from "#core/schema/nb";
-import { checkTag, getTagRules } from "#core/sync/reconcilers/index";
+import { checkTag, DISCARD_WARNINGS, getTagRules } from "#core/sync/reconcilers/index";
 
 /** Lists the tags of a port's `allow:` rule. Returns null if it has no such rule, or was not read. */
 export function listAllowedTags(port: LogicalRouterPort | undefined): string[] | null {
@@ -15,7 +15,7 @@ export function listAllowedTags(port: LogicalRouterPort | undefined): string[] |
  * @param tag undefined for untagged routes
  */
 export function learnsTag(port: LogicalRouterPort, tag: string | undefined): boolean {
-  return checkTag({ warn: () => {} }, port, tag) === null;
+  return checkTag(DISCARD_WARNINGS, port, tag) === null;
 }
 
 /**

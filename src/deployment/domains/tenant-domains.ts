@@ -12,14 +12,14 @@ import { getOrCreate } from "#core/util/maps";
 import { compareNatural } from "#core/util/natural-order";
 import { findZoneByUuid } from "../ports/resolved-ports.ts";
 import type { DeploymentState } from "../state/deployment-state.ts";
-import type { RoutingDomain, RoutingDomainMember } from "./routing-domains.ts";
+import type { RouterMember, RoutingDomain, RoutingDomainMember } from "./routing-domains.ts";
 import { compareDatapaths, findRoutingDomain, hasTransit } from "./routing-domains.ts";
 import { listRowDomains, listRowMembers } from "./row-domains.ts";
 import { divideAtSharedTransits } from "./shared-transits.ts";
 import { listPartnerTenants } from "./tenant-intent.ts";
 import { listAdmittedPorts } from "./tenant-routes.ts";
 import type { Tenant, TenantPort, TenantShare } from "./tenants.ts";
-import { findRouteTenant, findTenant, findTransitTenants } from "./tenants.ts";
+import { findRoutePort, findRouteTenant, findTenant, findTransitTenants } from "./tenants.ts";
 
 const getCache = memoizeByIdentity((_: DeploymentState) => ({
   portsByPart: new Map<RoutingDomain, TenantPort[]>(),
@@ -168,6 +168,16 @@ export function listRouterTenants(deployment: DeploymentState, zone: string, nam
   return routers.flatMap((router) => listRowTenantPorts(deployment, routerRef(router)));
 }
 
+/** Lists the routers of a zone that have a name. The list is empty if the zone was not read. */
+export function listNamedRouters(
+  { loadedZones }: DeploymentState,
+  zone: string,
+  name: string,
+): RouterMember[] {
+  const rows = loadedZones.get(zone)?.view.nb.Logical_Router.index("name").find(name) ?? [];
+  return rows.map(({ _uuid: uuid }) => ({ kind: "router", zone, uuid }));
+}
+
 /** A network at an end of a path. */
 export interface PathEnd {
   readonly zone: string;
@@ -186,15 +196,14 @@ export function listNetworkTenants(
   transits: readonly string[],
 ): Tenant[] {
   const tenants = networks.flatMap(({ zone, router, prefix }) => {
-    if (router !== null) {
-      const rows = deployment.loadedZones.get(zone)?.view.nb.Logical_Router.index("name").find(router) ?? [];
-      return rows.flatMap(({ _uuid: uuid }) => findTenant(deployment, { kind: "router", zone, uuid }) ?? []);
-    }
+    if (router !== null)
+      return listNamedRouters(deployment, zone, router).flatMap(
+        (member) => findTenant(deployment, member) ?? [],
+      );
     return transits.flatMap((transit) =>
       findIcRoutesOnSwitch(deployment.ic, transit, prefix)
         .filter((route) => findZoneByUuid(deployment, route.availability_zone)?.name === zone)
-        .map((route) => findAdvertisingPort(deployment.ic, route)?.logical_port ?? "")
-        .flatMap((name) => findTransitTenants(deployment, transit)?.ports.get(name)?.tenant ?? []),
+        .flatMap((route) => findRoutePort(deployment, route)?.tenant ?? []),
     );
   });
   return [...new Set(tenants)].filter(({ ports }) => ports.length > 0);

@@ -80,6 +80,15 @@ export function listPartnerTenants(deployment: DeploymentState, tenant: Tenant):
   return getPartners(deployment)(tenant);
 }
 
+/** Checks whether `listPartnerTenants` has `other`. */
+export function arePartners(deployment: DeploymentState, tenant: Tenant, other: Tenant): boolean {
+  return getPartnerSets(deployment)(tenant).has(other);
+}
+
+const getPartnerSets = memoizeByIdentity((deployment: DeploymentState) =>
+  memoizeByIdentity((tenant: Tenant) => new Set(listPartnerTenants(deployment, tenant))),
+);
+
 const getPartners = memoizeByIdentity((deployment: DeploymentState) =>
   memoizeByIdentity((tenant: Tenant) => {
     const asserted = tenant.parts

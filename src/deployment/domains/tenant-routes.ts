@@ -65,9 +65,7 @@ const getAdmissions = memoizeByIdentity((deployment: DeploymentState) =>
     const ports = transit.allPorts;
     const resolve = memoizeByIdentity((port: TenantPort) => toFilteredPort(deployment, port));
     const byRouteTag = groupByKeys(ports, (port) => [resolve(port).tag]);
-    const routesByPort = groupByKeys(deployment.ic.icSbIndexes.routeBySwitch.find(transit.name), (route) => [
-      findAdvertisingPort(deployment.ic, route)?.logical_port,
-    ]);
+    const routesByPort = groupRoutesByPort(deployment, transit.name);
     const admits = (learner: FilteredPort, other: TenantPort) => {
       const advertiser = resolve(other);
       if (advertiser.local !== undefined) return learnsFrom(learner, advertiser);
@@ -91,6 +89,16 @@ const getAdmissions = memoizeByIdentity((deployment: DeploymentState) =>
     });
   }),
 );
+
+/** Groups the IC-SB routes of a switch by the name of the port that advertises them. */
+export function groupRoutesByPort(
+  { ic }: DeploymentState,
+  transit: string,
+): Map<string | undefined, Route[]> {
+  return groupByKeys(ic.icSbIndexes.routeBySwitch.find(transit), (route) => [
+    findAdvertisingPort(ic, route)?.logical_port,
+  ]);
+}
 
 /** Returns the rows that hold the filters of a port. */
 export function toFilteredPort({ loadedZones }: DeploymentState, port: SharedPort): FilteredPort {

@@ -2,8 +2,8 @@
  * Lists the rows whose prefixes can conflict. Two tenants may use one prefix, unless one of them learns the other's
  * route, or a third learns both.
  */
+
 import { memoizeByIdentity, networkKey } from "#core/model/index";
-import { findAdvertisingPort } from "#core/model/routing/next-hops";
 import { parsePrefix } from "#core/net/prefix";
 import type { Route } from "#core/schema/ic-sb";
 import { groupByKeys } from "#core/util/group-by";
@@ -16,7 +16,7 @@ import { getTenantDomain, uniteTenants } from "./tenant-domains.ts";
 import { isProviderOf, listPartnerTenants } from "./tenant-intent.ts";
 import { admitsPrefixes } from "./tenant-routes.ts";
 import type { Tenant, TenantPort } from "./tenants.ts";
-import { findTenant, findTransitTenants, listDomainTenants } from "./tenants.ts";
+import { findRoutePort, findTenant, listDomainTenants } from "./tenants.ts";
 
 /**
  * Lists what each tenant with a transit sees:
@@ -54,11 +54,6 @@ function createView(deployment: DeploymentState, tenant: Tenant): DomainRows {
     listRouters: getDomainRows(deployment, [uniteTenants(deployment, [tenant, ...peers])]).listRouters,
     listRoutes: (network) => (network === undefined ? routes : (byNetwork.get(network) ?? [])),
   };
-}
-
-function findRoutePort(deployment: DeploymentState, route: Route): TenantPort | undefined {
-  const ports = findTransitTenants(deployment, route.transit_switch)?.ports;
-  return ports?.get(findAdvertisingPort(deployment.ic, route)?.logical_port ?? "");
 }
 
 /** Returns the tenant that advertises a route, or null if that is unknown. */

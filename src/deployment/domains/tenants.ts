@@ -159,14 +159,19 @@ export function getTagShare(transit: string, tag: string | null): TenantShare {
   return { transit, tenantName: `${transit}/${tag ?? "(untagged)"}`, tag };
 }
 
+/** Returns the port that advertises a route on a shared transit. */
+export function findRoutePort(deployment: DeploymentState, route: Route): TenantPort | undefined {
+  const ports = findTransitTenants(deployment, route.transit_switch)?.ports;
+  return ports?.get(findAdvertisingPort(deployment.ic, route)?.logical_port ?? "");
+}
+
 /** Returns the tenant of an IC-SB route, or null if its switch is private, or is a hub on which no port advertises it. */
 export function findRouteTenant(deployment: DeploymentState, route: Route): TenantShare | null {
   const transit = findTransitTenants(deployment, route.transit_switch);
   if (transit === null) return null;
   const tag = transit.hasTagRules ? ROUTE_TAG_KEY.get(route) : undefined;
   if (tag) return getTagShare(transit.name, tag);
-  const port = transit.ports.get(findAdvertisingPort(deployment.ic, route)?.logical_port ?? "");
-  return port ?? (transit.hasTagRules ? getTagShare(transit.name, null) : null);
+  return findRoutePort(deployment, route) ?? (transit.hasTagRules ? getTagShare(transit.name, null) : null);
 }
 
 /** Checks whether a deployment has several tenants, including those that were not read. */

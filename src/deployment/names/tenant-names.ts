@@ -1,13 +1,14 @@
 /** Resolves the names under which the tenants of shared transits are printed. */
+
 import type { RoutingDomainMember } from "../domains/routing-domains.ts";
+import { findTransitRow } from "../domains/shared-transits.ts";
 import { getTagShare, listTenantPorts, listTenantShares } from "../domains/tenants.ts";
 import type { DeploymentState } from "../state/deployment-state.ts";
 import { expandTransitName, listNamedTransits } from "./transit-names.ts";
 
 /** Returns the existing transit that a name such as `HUB/OWNER` starts with. The name of a transit takes precedence. */
 export function findTenantNameTransit(deployment: DeploymentState, text: string): string | undefined {
-  const { transitSwitchByName, transitRouterByName } = deployment.ic.icNbIndexes;
-  const exists = (name: string) => transitSwitchByName.has(name) || transitRouterByName.has(name);
+  const exists = (name: string) => findTransitRow(deployment, name) !== undefined;
   if (expandTransitName(deployment, text).some(exists)) return undefined;
   return Array.from(text.matchAll(/\//g), ({ index }) => text.slice(0, index)).findLast(exists);
 }

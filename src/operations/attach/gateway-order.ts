@@ -13,7 +13,8 @@ import type { LogicalRouterPort } from "#core/schema/nb";
 import { groupByKeys } from "#core/util/group-by";
 import { compareNatural } from "#core/util/natural-order";
 import type { RouterMember } from "#deployment/domains/routing-domains";
-import { isMeantToReach, listPartnerTenants, servesHub } from "#deployment/domains/tenant-intent";
+import { arePartners, isMeantToReach, servesHub } from "#deployment/domains/tenant-intent";
+import type { Tenant } from "#deployment/domains/tenants";
 import { findTenant } from "#deployment/domains/tenants";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { ChangeSession } from "../pipeline/index.ts";
@@ -129,10 +130,11 @@ function findPartnerOrders(
   const findPartner = (port: LocalPort, isEligible: (other: LocalPort) => boolean) => {
     const tenant = tenants.get(port);
     // This test is much cheaper than `isMeantToReach`, and excludes most ports of a hub.
-    const partners = new Set<unknown>(tenant ? listPartnerTenants(planned, tenant) : []);
+    const isPartner = (other: Tenant | null | undefined) =>
+      tenant && other && arePartners(planned, tenant, other);
     return ranked.find(
       (other) =>
-        partners.has(tenants.get(other)) &&
+        isPartner(tenants.get(other)) &&
         isEligible(other) &&
         (isMeantToReach(planned, port.router, other.router) ||
           isMeantToReach(planned, other.router, port.router)),

@@ -1,6 +1,7 @@
 /** Shows whom the tenants of a shared transit reach, and who reaches them. */
 
 import type { TenantLink, TopologyTenant } from "#analysis/topology/model";
+import { describeLinkNotes } from "#analysis/topology/path-verdicts";
 import type { TopologyIndex } from "../model/topology-index.ts";
 import { getTransitLocation } from "../model/topology-index.ts";
 import { h, icon } from "../util/dom.ts";
@@ -61,9 +62,4 @@ function renderLinks(index: TopologyIndex, links: readonly TenantLink[] | undefi
       return h("span", {}, renderTenantName(index, link.tenant), remark);
     });
   return items.length === 0 ? "none" : renderNameList(items);
-}
-
-function describeLinkNotes({ state, isIntended }: TenantLink): string {
-  const notes = state === "reachable" ? [] : [state === "one-way" ? "no reply" : state];
-  return [...notes, ...(isIntended ? [] : ["not intended"])].join("; ");
 }

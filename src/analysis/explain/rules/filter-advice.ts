@@ -7,7 +7,7 @@ import { ROUTE_REJECTIONS } from "#analysis/fixes/route-fixes";
 import { assessOpening } from "#analysis/fixes/route-openings";
 import type { Route } from "#core/schema/ic-sb";
 import type { RouterMember } from "#deployment/domains/routing-domains";
-import { isForeignRoute } from "#deployment/domains/tenant-domains";
+import { isForeignRoute, listNamedRouters } from "#deployment/domains/tenant-domains";
 import { isMeantToReach } from "#deployment/domains/tenant-intent";
 import { listTenantRoutes } from "#deployment/domains/tenant-routes";
 import { findTenant, findTransitTenants } from "#deployment/domains/tenants";
@@ -113,10 +113,8 @@ function assessFix(deployment: DeploymentState, zone: string, check: RuleResult)
 }
 
 /** Lists the routers that a result can stand for. The list is empty if the zone was not read. */
-function findRouters({ loadedZones }: DeploymentState, { zone, router }: AdvertiseResult | LearnResult) {
-  const table = loadedZones.get(zone)?.view.nb.Logical_Router;
-  const rows = router === null ? [] : (table?.index("name").find(router) ?? []);
-  return rows.map(({ _uuid: uuid }): RouterMember => ({ kind: "router", zone, uuid }));
+function findRouters(deployment: DeploymentState, { zone, router }: AdvertiseResult | LearnResult) {
+  return router === null ? [] : listNamedRouters(deployment, zone, router);
 }
 
 /** A route is also needed for the replies to the advertiser's requests, so either direction is enough. */
