@@ -71,6 +71,11 @@ export const NORTHD_BEHAVIORS = {
   "output-port-by-uuid": { until: ["23.06.0"], source: "23.03.1; 25.03.0 and 26.03.1 differ" },
   /** A switch forwards to a router's MAC even if its port lacks that address. */
   "router-mac-without-address": { since: ["24.03.6", "24.09.0"], source: "commit 373c458e2" },
+  /**
+   * A switch without a localnet port sends the traffic for a router's only gateway port to its gateway, through the
+   * binding `cr-SWITCHPORT`.
+   */
+  "redirects-switch-port": { since: ["24.03.6", "24.09.0"], source: "Port_Binding in 23.03.1 and 26.03.1" },
   /** A `src-ip` route without a route table applies to all route tables. */
   "source-route-in-all-tables": { until: ["25.03.0"], source: "lr_in_ip_routing in 24.03.9 and 25.03.0" },
   /** Learned routes of origin `connected` do not form an ECMP group. */
