@@ -11,7 +11,7 @@ import { extendSchema } from "#core/model/rbac/index";
 import type { DatabaseName } from "#core/model/tables/databases";
 import { DATABASE_NAMES, SCHEMAS } from "#core/model/tables/databases";
 
-const NEWEST_SCHEMA_PATH = "test/harness/schemas/26.09.0.json";
+const NEWEST_SCHEMA_PATH = "test/harness/schemas/26.09.90.json";
 const MODULE_FILES = { nb: "nb.ts", sb: "sb.ts", icNb: "ic-nb.ts", icSb: "ic-sb.ts" } as const;
 
 /** Returns the text of each module, with its path relative to `root`. */

@@ -67,7 +67,7 @@ export const COLUMN_CLASSES: Readonly<Record<string, SettingClasses>> = {
     modelled:
       "type external_ip logical_ip allowed_ext_ips exempted_ext_ips gateway_port options priority match",
     // `logical_port` has an effect only together with `external_mac`.
-    irrelevant: "logical_port external_ids",
+    irrelevant: "name logical_port external_ids",
     unsupported: "external_mac external_port_range",
   },
   "nb.Gateway_Chassis": { modelled: "chassis_name priority", irrelevant: "name external_ids options" },

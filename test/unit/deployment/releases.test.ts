@@ -148,7 +148,7 @@ test("a zone is newer than the table if its ovn-northd or its NB schema is", () 
   expect(
     ["26.09.7", "26.09.90", "27.03.0"].map((version) => isNewerThanTable(loadOvnZone(version).view)),
   ).toEqual([false, true, true]);
-  expect(["7.19.1", "7.20.0", "8.0.0"].map(loadZoneWithSchema).map(isNewerThanTable)).toEqual([
+  expect(["7.20.1", "7.21.0", "8.0.0"].map(loadZoneWithSchema).map(isNewerThanTable)).toEqual([
     false,
     true,
     true,

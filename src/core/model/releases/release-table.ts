@@ -78,6 +78,11 @@ export const NORTHD_BEHAVIORS = {
   "redirects-switch-port": { since: ["24.03.6", "24.09.0"], source: "Port_Binding in 23.03.1 and 26.03.1" },
   /** A `src-ip` route without a route table applies to all route tables. */
   "source-route-in-all-tables": { until: ["25.03.0"], source: "lr_in_ip_routing in 24.03.9 and 25.03.0" },
+  /** The policy action `redirect` exists. It sends a packet through `output_port` to the next hop of its route. */
+  "redirect-policies": {
+    since: ["27.03.0"],
+    source: "ovn-nb(5), Logical_Router_Policy; packets on 26.09.90",
+  },
   /** Learned routes of origin `connected` do not form an ECMP group. */
   "no-ecmp-for-connected-origin": { since: ["25.03.0"], source: "lr_in_ip_routing in 24.03.9 to 26.09.0" },
   /** A static route can have a next hop of the other address family. */
@@ -210,7 +215,10 @@ export const CONTROLLER_LIMITATIONS = {
 /** The oldest release that the tests run. */
 export const OLDEST_TESTED_RELEASE = "23.03";
 
-/** The newest release that the tables in this file describe. */
+/**
+ * The newest release that the tables in this file describe completely. An entry for the next release describes OVN
+ * main, which can still change.
+ */
 export const NEWEST_KNOWN_RELEASE = "26.09";
 
 /** The schema versions of some releases, newest first. Source: the .ovsschema files of each release. */

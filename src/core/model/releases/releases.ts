@@ -3,6 +3,7 @@
  */
 
 import { NORTHD_VERSION_OPTION } from "../../schema/keys/index.ts";
+import { nb } from "../../schema/nb.ts";
 import { compareNatural } from "../../util/natural-order.ts";
 import { memoizePerPass } from "../tables/memoize.ts";
 import type { ZoneView } from "../zone/zone-view.ts";
@@ -111,7 +112,9 @@ export function getNorthdVersion(view: Pick<ZoneView, "options">): string | null
 
 /** Checks whether a zone runs a release that the tables do not describe, and so may support unknown options. */
 export function isNewerThanTable(view: ZoneView): boolean {
-  const [major, minor] = (view.schemas.version("nb") ?? "").split(".");
-  const hasNewerSchema = compareNatural(`${major}.${minor}`, SCHEMA_VERSIONS[0].nb) > 0;
+  const hasNewerSchema =
+    compareNatural(omitPatch(view.schemas.version("nb") ?? ""), omitPatch(nb.version)) > 0;
   return hasNewerSchema || detectNorthdRelease(view).release > NEWEST_KNOWN_RELEASE;
 }
+
+const omitPatch = (version: string) => version.split(".", 2).join(".");

@@ -21,7 +21,8 @@ import { expectPermissionMatrix, listUnclassified, TESTED_ZONE } from "./permiss
 
 const SCHEMA_DIRECTORY = join(import.meta.dirname, "../../../harness/schemas");
 const RELEASES = readdirSync(SCHEMA_DIRECTORY)
-  .filter((file) => file.endsWith(".json"))
+  // OVN main has the IC schemas of 26.09.0.
+  .filter((file) => file.endsWith(".json") && file !== "26.09.90.json")
   .map((file) => file.replace(/\.json$/, ""))
   .sort();
 const IC_DATABASES = ["icNb", "icSb"] as const;

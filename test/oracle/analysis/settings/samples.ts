@@ -280,7 +280,7 @@ const OTHER_NB_SAMPLES: Samples = {
     HA_Chassis_Group HA_Chassis BFD`.replace(/\w+/g, "$&.external_ids"),
     PAIRS,
   ),
-  ...setAll("Gateway_Chassis.name HA_Chassis_Group.name Logical_Router_Policy.jump_chain", "other"),
+  ...setAll("Gateway_Chassis.name HA_Chassis_Group.name NAT.name Logical_Router_Policy.jump_chain", "other"),
   ...setAll("BFD.min_tx BFD.min_rx BFD.detect_mult", 100),
   "BFD.logical_port": { value: "lr1-ts1", ...PACKETS },
   "Logical_Router_Static_Route.selection_fields": { value: "ip_src", ...PACKETS },

@@ -17,7 +17,8 @@ import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
 import { fillIcDatabases, fillZone, MixedSchemaDeployment } from "./mixed-schema-deployment.ts";
 
 const DIRECTORY = join(import.meta.dirname, "../../../harness/schemas");
-const releases = readdirSync(DIRECTORY).filter((name) => name.endsWith(".json"));
+/** The controller reads the same columns in OVN main as in 26.09.0. */
+const releases = readdirSync(DIRECTORY).filter((name) => name.endsWith(".json") && name !== "26.09.90.json");
 const schemas: Record<DatabaseName, OvsSchema>[] = releases.map((name) =>
   JSON.parse(readFileSync(join(DIRECTORY, name), "utf8")),
 );
