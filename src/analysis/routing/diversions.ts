@@ -60,7 +60,7 @@ export function findDiversions(
 ): Diversion[] {
   const policies = listPolicies(view, router);
   const sourceRoutes = groupSourceRoutes(view, router);
-  if (sourceRoutes.length === 0 && policies.every(({ action }) => action === "allow")) return [];
+  if (sourceRoutes.length === 0 && policies.every(({ verdict }) => verdict === "allow")) return [];
   const listGroups = (field: "src" | "dst") =>
     policies.flatMap(({ match }) =>
       listAddressComparisons(view, match, field).map((comparison) => comparison.prefixes),
@@ -93,7 +93,7 @@ export function describeDiversion(
     policy === null
       ? `src-ip route ${normalizeRouteName(row.name)}`
       : `policy ${policy.priority} (${policy.match})`;
-  const verb = nexthops.length === 0 && policy?.action !== "jump" ? "drop" : "divert";
+  const verb = nexthops.length === 0 && policy?.verdict !== "unknown" ? "drop" : "divert";
   const via = nexthops.length === 0 ? "" : ` via ${nexthops.join(", ")}`;
   const action = effect === "uncertain" ? `may ${verb}` : `${verb}s`;
   return `${cause} ${action} traffic from ${formatAddress(source)} to ${destination}${via}`;
@@ -165,7 +165,7 @@ function isAllowedForAllSources(view: ZoneView, router: LogicalRouter, destinati
   const packet = buildProbePacket(destination);
   const input = { inport: null, packet, unknownFields: PROTOCOL_AND_SOURCE_FIELDS };
   const { matched, blocker } = evaluatePolicies(view, router, input, []);
-  return blocker === null && (matched === null || matched.action === "allow");
+  return blocker === null && (matched === null || matched.verdict === "allow");
 }
 
 function evaluateFlow(
@@ -197,7 +197,7 @@ function evaluateFlow(
   // If a policy matches only part of the network, the route is still in use.
   if (named.length > 0 && !named.some((prefix) => prefixContains(prefix, network))) return null;
   const effect = named.length > 0 && outcome === "lost" ? "deliberate" : outcome;
-  const nexthops = policy.action === "reroute" ? listPolicyNexthops(policy) : [];
+  const nexthops = policy.verdict === "reroute" ? listPolicyNexthops(policy) : [];
   return { row: policy.row, policy, effect, nexthops, source };
 }
 
@@ -213,8 +213,8 @@ function findRelevantBlocker(
 ): PolicyDecision["blocker"] {
   if (blocker === null) return null;
   const { rule } = blocker;
-  if (rule.parsed.error !== null || (rule.action === "drop" && rule !== matched)) return null;
-  const choices = rule.action === "reroute" ? resolveRerouteNexthops(view, router, rule) : null;
+  if (rule.parsed.error !== null || (rule.verdict === "drop" && rule !== matched)) return null;
+  const choices = rule.verdict === "reroute" ? resolveRerouteNexthops(view, router, rule) : null;
   return choices?.every(({ port }) => isOnTransitSwitch(view, port)) === true ? null : blocker;
 }
 

@@ -10,10 +10,15 @@ import { parseMatch } from "./match-parser.ts";
 import { listCandidateRules } from "./rule-index.ts";
 import { omitAddressOperands } from "./traffic-sources.ts";
 
+/** What a rule does to the packets that it matches. `unknown` stands for every action that is not simulated. */
+export type RuleVerdict = "allow" | "pass" | "drop" | "reroute" | "unknown";
+
 export interface MatchRule {
   readonly match: string;
   readonly parsed: ParsedMatch;
+  /** The action as the row has it, for display. Decisions use `verdict`. */
   readonly action: string;
+  readonly verdict: RuleVerdict;
   /** Equal for the rules that do the same to the packets that they match. */
   readonly effect: string;
   /** The rule's position in the evaluation order. Rules with lower values are evaluated first. */
@@ -43,9 +48,8 @@ export interface BlockingRule<R extends MatchRule = MatchRule> {
   readonly ignored?: R | undefined;
 }
 
-const DROP_ACTIONS: readonly string[] = ["drop", "reject"];
-const isDropRule = ({ action }: MatchRule) => DROP_ACTIONS.includes(action);
-const isAllowRule = ({ action }: MatchRule) => action.startsWith("allow") || action === "pass";
+const isDropRule = ({ verdict }: MatchRule) => verdict === "drop";
+const isAllowRule = ({ verdict }: MatchRule) => verdict === "allow" || verdict === "pass";
 
 /**
  * Returns the members of a `MatchRule` that follow from a row's match and from the columns that define its effect.
@@ -54,17 +58,19 @@ const isAllowRule = ({ action }: MatchRule) => action.startsWith("allow") || act
 export function compileRule(
   match: string,
   action: string,
+  verdict: RuleVerdict,
   settings: readonly unknown[] = [],
   isEnclosed = false,
 ) {
   // Rules with the same `effect` share a trace, which names only one of them. Drop rules therefore have the
   // same effect only if their matches differ in nothing but addresses and numbers, such as `tcp.dst == 22`
   // and `tcp.dst == 23`.
-  const shape = DROP_ACTIONS.includes(action) ? omitAddressOperands(match).replace(/\d+/g, "") : "";
+  const shape = verdict === "drop" ? omitAddressOperands(match).replace(/\d+/g, "") : "";
   return {
     match,
     parsed: parseMatch(match, isEnclosed),
     action,
+    verdict,
     effect: JSON.stringify([action, shape, settings]),
   };
 }
@@ -93,8 +99,10 @@ export function evaluateMatchRules<R extends MatchRule>(
     else uncertain.push(rule);
   }
   // A reroute is uncertain if an allow rule may take precedence over it.
-  if (matched?.action === "reroute" && uncertain.some(isAllowRule))
+  if (matched?.verdict === "reroute" && uncertain.some(isAllowRule))
     return { matched, uncertain, blocker: { rule: matched, certain: false, undecided: uncertain } };
+  if (matched?.verdict === "unknown")
+    return { matched, uncertain, blocker: findPossibleBlocker([...uncertain, matched]) };
   if (matched === null || !isDropRule(matched))
     return { matched, uncertain, blocker: findPossibleBlocker(uncertain) };
   const undecided = uncertain.filter((rule) => !isDropRule(rule));

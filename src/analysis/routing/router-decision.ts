@@ -3,6 +3,7 @@
 import type { RowRef, ZoneView } from "#core/model/index";
 import { listRouterPorts, memoizeByIdentity, memoizePerPass } from "#core/model/index";
 import { listPolicyHops, listPolicyNexthops, selectUsablePort } from "#core/model/routing/next-hops";
+import { getPolicyVerdict, usesPolicyNexthops } from "#core/model/routing/policy-actions";
 import { isSameAddress, parseNexthop } from "#core/net/prefix";
 import { listUnsupportedSettings } from "#core/schema/forwarding-settings";
 import { PACKET_MARK_OPTION, ROUTE_TABLE_OPTION } from "#core/schema/keys/index";
@@ -75,8 +76,6 @@ export function evaluatePolicies(
 ): PolicyDecision {
   const context = buildPolicyContext(view, input, routes);
   const { matched, blocker } = evaluateMatchRules(listPolicies(view, router), context);
-  if (blocker === null && matched?.action === "jump")
-    return { matched, blocker: { rule: matched, certain: false }, choices: routes };
   return { matched, blocker, choices: listPolicyChoices(view, router, matched, routes) };
 }
 
@@ -87,7 +86,8 @@ export function listPolicyChoices(
   policy: LogicalRouterPolicy | null,
   routes: readonly ForwardingChoice[],
 ): readonly ForwardingChoice[] {
-  const rerouted = policy?.action === "reroute" ? resolveRerouteNexthops(view, router, policy) : [];
+  const rerouted =
+    policy !== null && usesPolicyNexthops(policy) ? resolveRerouteNexthops(view, router, policy) : [];
   return rerouted.length > 0 ? rerouted : routes;
 }
 
@@ -115,7 +115,7 @@ function buildPolicyContext(
 
 /** Checks whether a policy sets `pkt.mark` on the packets that it forwards. */
 export function setsPacketMark(policy: LogicalRouterPolicy): boolean {
-  return policy.action !== "drop" && Number(PACKET_MARK_OPTION.get(policy)) > 0;
+  return getPolicyVerdict(policy) !== "drop" && Number(PACKET_MARK_OPTION.get(policy)) > 0;
 }
 
 /** Finds a policy that may mark any packet with the ingress port, address family and next hop of the given packet. */
@@ -128,7 +128,7 @@ export function findMarkingPolicy(
   const isChosen = ({ nexthop }: Pick<ForwardingChoice, "nexthop">) =>
     choices.some((choice) => isSameAddress(choice.nexthop, nexthop));
   return listMarkingPolicies(view, router).find((policy) => {
-    const isReroute = policy.action === "reroute";
+    const isReroute = usesPolicyNexthops(policy);
     if (isReroute && !resolveRerouteNexthops(view, router, policy).some(isChosen)) return false;
     const isLastHop = !isReroute && isChosen({ nexthop: input.packet.destination });
     const anyPacket = { ...input, unknownFields: VARYING_FIELDS[isLastHop ? "host" : "router"] };
@@ -161,7 +161,12 @@ export const toPolicyRule = memoizeByIdentity((policy: LogicalRouterPolicy): Pol
     [...policy.options],
     listUnsupportedSettings(row.table, policy),
   ];
-  return { ...compileRule(match, policy.action, settings), ...policy, place: -Number(priority), row };
+  return {
+    ...compileRule(match, policy.action, getPolicyVerdict(policy), settings),
+    ...policy,
+    place: -Number(priority),
+    row,
+  };
 });
 
 /** Lists the policy next hops that have an output port. ovn-northd ignores a policy that has no such next hop. */

@@ -6,6 +6,7 @@ import { hasBehavior } from "#core/model/releases/releases";
 import { listUnsupportedSettings } from "#core/schema/forwarding-settings";
 import { ROUTER_PORT_ACL_OPTION } from "#core/schema/keys/index";
 import type { ACL, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
+import { decide } from "#core/util/enumeration";
 import type { MatchRule } from "./match-rules.ts";
 import { compileRule } from "./match-rules.ts";
 
@@ -30,14 +31,25 @@ export function hasStatefulAcls(view: ZoneView, ls: LogicalSwitch): boolean {
   return listSwitchAcls(view, ls).some(({ action }) => action === "allow-related");
 }
 
+const ACL_VERDICTS = {
+  allow: "allow",
+  "allow-related": "allow",
+  "allow-stateless": "allow",
+  pass: "pass",
+  drop: "drop",
+  reject: "drop",
+  unknown: "unknown",
+} as const;
+
 export const toAclRule = memoizeByIdentity((acl: ACL): AclRule & { readonly row: RowRef } => {
   const { _uuid: uuid, name, match, action, tier, priority } = acl;
   const row = { database: "nb", table: "ACL", uuid, name: name ?? match } as const;
   const place = (Number(tier) + 1) * PRIORITIES_PER_TIER - Number(priority);
   const settings = [Number(tier), listUnsupportedSettings(row.table, acl)];
-  const { parsed, effect } = compileRule(match, action, settings, true);
+  const verdict = decide(action, ACL_VERDICTS);
+  const { parsed, effect } = compileRule(match, action, verdict, settings, true);
   // Spread syntax would make each rule several times larger.
-  return { match, parsed, action, effect, tier: Number(tier), place, row };
+  return { match, parsed, action, verdict, effect, tier: Number(tier), place, row };
 });
 
 /** A value above the maximum ACL priority, so that the priority ranges of different tiers do not overlap. */

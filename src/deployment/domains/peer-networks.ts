@@ -11,6 +11,7 @@ import {
   networkKey,
 } from "#core/model/index";
 import { listPolicyHops, resolveRouteNexthop, selectOutputPort } from "#core/model/routing/next-hops";
+import { usesPolicyNexthops } from "#core/model/routing/policy-actions";
 import { findOwnedBinding } from "#core/model/transit/transit-ports";
 import { hostKey, hostKeys } from "#core/net/port-addresses";
 import type { PortBinding, Route } from "#core/schema/ic-sb";
@@ -91,7 +92,7 @@ function listPolicyRoutes(view: ZoneView, { policies }: LogicalRouter) {
   return policies.flatMap((uuid) => {
     const row = view.nb.Logical_Router_Policy.get(uuid);
     const prefix = row && findPolicyDestination(row);
-    if (row?.action !== "reroute" || prefix === undefined) return [];
+    if (row === undefined || !usesPolicyNexthops(row) || prefix === undefined) return [];
     return listPolicyHops(view, row).map((hop) => ({ ...hop, ip_prefix: prefix, policy: null }));
   });
 }

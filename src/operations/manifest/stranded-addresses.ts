@@ -11,6 +11,7 @@ import {
   listTransitSwitchPorts,
 } from "#core/model/index";
 import { listPolicyHops } from "#core/model/routing/next-hops";
+import { usesPolicyNexthops } from "#core/model/routing/policy-actions";
 import { hostKey, hostKeys } from "#core/net/port-addresses";
 import type { Address, Prefix } from "#core/net/prefix";
 import { clearHostBits, formatAddress, formatPrefix, parseNexthop } from "#core/net/prefix";
@@ -266,7 +267,7 @@ function listRouterSettings(
       ({ ip_prefix, nexthop }) => [`the next hop of static route ${ip_prefix}`, nexthop] as const,
     ),
     ...view.nb.Logical_Router_Policy.follow(router.policies)
-      .filter(({ action }) => action === "reroute")
+      .filter(usesPolicyNexthops)
       .flatMap((policy) =>
         listPolicyHops(view, policy).map(
           ({ nexthop }) => [`the next hop of policy "${policy.match}"`, nexthop] as const,

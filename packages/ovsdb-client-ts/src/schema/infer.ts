@@ -79,6 +79,15 @@ type TypeOf<S extends OvsSchema, T extends TableName<S>, C> = C extends keyof S[
   : never;
 
 /**
+ * Replaces the inferred types of columns in `Row`. Add a member `"DATABASE.TABLE.COLUMN"` by declaration merging, for
+ * example to give a string column a branded type. The values at run time do not change.
+ */
+// biome-ignore lint/suspicious/noEmptyInterface: programs add the members
+export interface ColumnOverrides {}
+
+type Overridden<Name, Inferred> = Name extends keyof ColumnOverrides ? ColumnOverrides[Name] : Inferred;
+
+/**
  * An immutable row with every column of the client schema. A column that is not monitored or is missing on
  * the server has its type's default value ("", 0, false, null, [] or an empty Map).
  * @example
@@ -86,7 +95,7 @@ type TypeOf<S extends OvsSchema, T extends TableName<S>, C> = C extends keyof S[
  */
 export type Row<S extends OvsSchema, T extends TableName<S>> = {
   readonly _uuid: Uuid<T>;
-} & { readonly [C in ColumnName<S, T>]: ColumnValue<TypeOf<S, T, C>> };
+} & { readonly [C in ColumnName<S, T>]: Overridden<`${S["name"]}.${T}.${C}`, ColumnValue<TypeOf<S, T, C>>> };
 
 /**
  * A schema in which some tables have fewer columns. `C` maps the name of each such table to the names of its

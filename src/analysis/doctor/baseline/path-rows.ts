@@ -6,6 +6,8 @@ import type { UsedAttachment } from "#analysis/reachability/index";
 import { findPort } from "#analysis/reachability/index";
 import type { MatchNode } from "#analysis/routing/match-parser";
 import { parseMatch } from "#analysis/routing/match-parser";
+import type { MatchRule } from "#analysis/routing/match-rules";
+import { toPolicyRule } from "#analysis/routing/router-decision";
 import { listSwitchAcls, toAclRule } from "#analysis/routing/switch-acls";
 import type { RowRef, ZoneView } from "#core/model/index";
 import {
@@ -85,7 +87,7 @@ export function listRoutingRows({ view, router }: ZoneRouter, paths: PathSet): R
 /** Lists the policies of a router that let packets pass, and the address sets of all of its policies. */
 export function listPolicyRows({ view, router }: ZoneRouter): RowRef[] {
   return view.nb.Logical_Router_Policy.follow(router.policies).flatMap((policy) => [
-    ...(isDropRule(policy) ? [] : [policyRef(policy)]),
+    ...(toPolicyRule(policy).verdict === "drop" ? [] : [policyRef(policy)]),
     ...listAddressSetRefs(view, policy.match),
   ]);
 }
@@ -93,7 +95,7 @@ export function listPolicyRows({ view, router }: ZoneRouter): RowRef[] {
 /** Like `listPolicyRows`, for the ACLs on the switches of the paths. An ACL for a port group affects no path. */
 export function listAclRows(router: ZoneRouter, paths: AttachedPaths): RowRef[] {
   return listPathAcls(router, paths).flatMap((acl) => [
-    ...(isDropRule(acl) ? [] : [toAclRule(acl).row]),
+    ...(toAclRule(acl).verdict === "drop" ? [] : [toAclRule(acl).row]),
     ...listAddressSetRefs(router.view, acl.match),
   ]);
 }
@@ -111,19 +113,13 @@ export function listDropRows(zoneRouter: ZoneRouter, paths: AttachedPaths): RowR
     if (node.kind === "not" || node.relation !== "==" || !/^ip[46]\.(src|dst)$/.test(node.field)) return true;
     return node.constants.flatMap(listAddresses).some(overlaps);
   };
-  const canDrop = (rule: Rule) => isDropRule(rule) && canMatch(parseMatch(rule.match).root);
+  const canDrop = (rule: MatchRule) => rule.verdict === "drop" && canMatch(parseMatch(rule.match).root);
   return [
-    ...view.nb.Logical_Router_Policy.follow(router.policies).filter(canDrop).map(policyRef),
-    ...listPathAcls(zoneRouter, paths)
-      .filter(canDrop)
-      .map((acl) => toAclRule(acl).row),
-  ];
-}
-
-type Rule = Pick<LogicalRouterPolicy, "match"> & { readonly action: string };
-
-function isDropRule({ action }: Rule): boolean {
-  return action === "drop" || action === "reject";
+    ...view.nb.Logical_Router_Policy.follow(router.policies).map(toPolicyRule),
+    ...listPathAcls(zoneRouter, paths).map(toAclRule),
+  ]
+    .filter(canDrop)
+    .map(({ row }) => row);
 }
 
 function policyRef({ _uuid, priority, match }: LogicalRouterPolicy): RowRef {

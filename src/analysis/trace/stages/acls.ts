@@ -138,7 +138,7 @@ function buildDefaultDropRules(
   const last = Number.POSITIVE_INFINITY;
   return [
     {
-      ...compileRule(hasAcls ? "1" : "ip", "drop", [DEFAULT_ACL_DROP_OPTION.name]),
+      ...compileRule(hasAcls ? "1" : "ip", "drop", "drop", [DEFAULT_ACL_DROP_OPTION.name]),
       tier: last,
       place: last,
       row: zoneOptionRef(view, DEFAULT_ACL_DROP_OPTION),

@@ -112,8 +112,8 @@ export function selectNatRule(
   });
   const evaluate = ({ rule, conditions }: (typeof flows)[number]) =>
     conditions.map((condition) => {
-      const { matched, blocker } = lookupRules(trace, toConditionRules(view, rule, condition), ports);
-      return matched !== null || (blocker === null ? false : null);
+      const { matched, uncertain } = lookupRules(trace, toConditionRules(view, rule, condition), ports);
+      return matched !== null || (uncertain.length === 0 ? false : null);
     });
   const getResult = ({ external, logical }: NatRule) => formatAddress(side === "source" ? external : logical);
   for (const flow of flows.sort((left, right) => right.rank - left.rank)) {
@@ -141,5 +141,5 @@ export function selectNatRule(
 }
 
 const toConditionRules = memoizePerPass((view: ZoneView, { row }: NatRule, condition: string) => [
-  markUninstalled(view, { ...compileRule(condition, "translate", [], true), place: 0, row }),
+  markUninstalled(view, { ...compileRule(condition, "translate", "allow", [], true), place: 0, row }),
 ]);

@@ -17,6 +17,7 @@ import type { ZoneView } from "#core/model/index";
 import { memoizePerPass } from "#core/model/index";
 import { listPolicyNexthops } from "#core/model/routing/next-hops";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
+import { decide } from "#core/util/enumeration";
 import { groupByKeys } from "#core/util/group-by";
 import { lookupRules, recordLookup } from "../state/lookups.ts";
 import type { TraceState } from "../state/trace-state.ts";
@@ -69,17 +70,14 @@ function applyPossiblePolicies(
     getPolicyPorts(port, legs),
   );
   const possible = [matched, ...uncertain];
-  const forwarding = possible.filter((rule) => rule?.action !== "drop");
+  const forwarding = possible.filter((rule) => rule?.verdict !== "drop");
   if (matched !== null && forwarding.length === 0)
     return [{ trace: reportPolicy(trace, router, { rule: matched, certain: true }), legs }];
-  const isAllowed = possible.every((rule) => rule === null || rule.action === "allow");
+  const isAllowed = possible.every((rule) => rule === null || rule.verdict === "allow");
   return [...groupByKeys(forwarding, (rule) => [rule?.effect ?? ""]).values()].map(([rule = null]) => {
-    if (rule?.action === "jump") {
-      const text = `trace does not simulate the jump of a policy on router ${router.name}: ${rule.match}`;
-      return { trace: reportUnsupported(trace, rule.row, text), legs };
-    }
+    if (rule?.verdict === "unknown") return { trace: reportUnknownAction(trace, router, rule), legs };
     const condition =
-      rule === matched ? (uncertain.find(({ action }) => action !== "allow") ?? uncertain[0]) : rule;
+      rule === matched ? (uncertain.find(({ verdict }) => verdict !== "allow") ?? uncertain[0]) : rule;
     const checked =
       condition && !isAllowed ? reportPolicy(trace, router, { rule: condition, certain: false }) : trace;
     return applyPolicy(checked, router, port, rule, listPolicyChoices(view, router, rule, legs));
@@ -89,7 +87,7 @@ function applyPossiblePolicies(
 /** ovn-northd can ignore a reroute policy that has an unusable next hop, so that a lower policy applies. */
 const listUsablePolicies = memoizePerPass((view: ZoneView, router: LogicalRouter) =>
   listPolicies(view, router).map((rule) => {
-    if (rule.action !== "reroute") return rule;
+    if (rule.verdict !== "reroute") return rule;
     const usable = resolveRerouteNexthops(view, router, rule);
     const families = new Set(usable.map(({ nexthop }) => nexthop.family));
     return families.size === 1 && usable.length === listPolicyNexthops(rule).length
@@ -116,15 +114,25 @@ function applyPolicy(
   return { trace: addSteps(marked, { kind: "policy", zone, row: policy.row, action: policy.action }), legs };
 }
 
-const POLICY_VERBS: Readonly<Record<string, string>> = {
-  allow: "allowed",
-  drop: "dropped",
-  jump: "sent to another chain",
-  reroute: "rerouted",
-};
+function reportUnknownAction(trace: TraceState, router: LogicalRouter, rule: PolicyRule): TraceState {
+  const text = `trace does not simulate the action ${rule.action} of a policy on router ${router.name}: ${rule.match}`;
+  return reportUnsupported(trace, rule.row, text);
+}
 
-function reportPolicy(trace: TraceState, router: LogicalRouter, blocker: BlockingRule): TraceState {
+function reportPolicy(
+  trace: TraceState,
+  router: LogicalRouter,
+  blocker: BlockingRule<PolicyRule>,
+): TraceState {
   const { rule, certain } = blocker;
-  const text = `${certain ? "" : "may be "}${POLICY_VERBS[rule.action]} by a policy on router ${router.name}: ${rule.match}${describeUninstalled(blocker)}`;
+  const verb = decide(rule.action, {
+    allow: "allowed",
+    drop: "dropped",
+    reroute: "rerouted",
+    jump: "sent to another chain",
+    unknown: null,
+  });
+  if (verb === null) return reportUnknownAction(trace, router, rule);
+  const text = `${certain ? "" : "may be "}${verb} by a policy on router ${router.name}: ${rule.match}${describeUninstalled(blocker)}`;
   return addObstacle(trace, { cause: "policy", text, row: rule.row, certain });
 }

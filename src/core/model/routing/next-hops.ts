@@ -40,6 +40,7 @@ import {
 } from "../workloads/switch-ports.ts";
 import type { ZoneView } from "../zone/zone-view.ts";
 import { defineIndexes } from "../zone/zone-view.ts";
+import { mayOverrideRoutes } from "./policy-actions.ts";
 
 /**
  * The place to which a router sends a packet. `transit` is the name of the transit switch or transit router, and
@@ -96,7 +97,7 @@ export function listPolicyNexthops({ nexthop, nexthops }: LogicalRouterPolicy): 
 
 /** Checks whether a policy can override a router's routes. */
 export function hasReroutePolicy(view: ZoneView, router: LogicalRouter): boolean {
-  return view.nb.Logical_Router_Policy.follow(router.policies).some(({ action }) => action === "reroute");
+  return view.nb.Logical_Router_Policy.follow(router.policies).some(mayOverrideRoutes);
 }
 
 /** Lists a policy's next hops as those of routes. ovn-northd ignores an ECMP policy that has an `output_port`. */

@@ -16,6 +16,7 @@ import {
   resolveNexthop,
   selectOutputPort,
 } from "#core/model/routing/next-hops";
+import { usesPolicyNexthops } from "#core/model/routing/policy-actions";
 import { findTransitSwitchOfRouterPort } from "#core/model/transit/transit-ports";
 import { hostKeys } from "#core/net/port-addresses";
 import { parseNexthop } from "#core/net/prefix";
@@ -181,7 +182,7 @@ function addRouter(zone: string, view: ZoneView, router: LogicalRouter, add: Add
     );
   }
   for (const policy of view.nb.Logical_Router_Policy.follow(router.policies)) {
-    if (policy.action !== "reroute") continue;
+    if (!usesPolicyNexthops(policy)) continue;
     for (const hop of listPolicyHops(view, policy)) {
       const path = findPath(hop);
       if (path === null) continue;

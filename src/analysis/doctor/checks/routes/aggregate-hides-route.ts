@@ -133,8 +133,8 @@ function isLearnedAggregate(domain: DomainRows, { route }: ForwardingChoice): bo
  * policy applies.
  */
 function findDiscardedPolicyTraffic({ view, port, aggregate }: ActiveAggregate, routed: readonly Prefix[]) {
-  for (const { action, match, priority } of listPolicies(view, port.router)) {
-    if (action !== "reroute") continue;
+  for (const { verdict, match, priority } of listPolicies(view, port.router)) {
+    if (verdict !== "reroute") continue;
     const destinations = listAddressComparisons(view, match, "dst")
       .flatMap(({ isEquality, prefixes }) => (isEquality ? prefixes : []))
       .filter((prefix) => prefix.length > 0 && prefixesOverlap(prefix, aggregate));

@@ -128,7 +128,7 @@ function listForwardingRules(view: ZoneView, router: LogicalRouter): ForwardingR
   const policies = listPolicies(view, router)
     .filter(
       (policy) =>
-        policy.action === "reroute" && listUnsupportedSettings(policy.row.table, policy).length === 0,
+        policy.verdict === "reroute" && listUnsupportedSettings(policy.row.table, policy).length === 0,
     )
     .flatMap((policy) =>
       resolveRerouteNexthops(view, router, policy).map(

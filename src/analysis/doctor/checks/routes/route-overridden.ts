@@ -112,8 +112,8 @@ function suggestExemptions(
 ): Fix[] {
   const byNetwork = new Map(routes.map((route) => [formatPrefix(route.prefix), route]));
   const priority = Number(policy?.priority ?? 0) + 1;
-  const isConflicting = ({ priority: other, action }: PolicyRule) =>
-    Number(other) <= priority && action !== "allow" && (action !== "reroute" || Number(other) === priority);
+  const isConflicting = ({ priority: other, verdict }: PolicyRule) =>
+    Number(other) <= priority && verdict !== "allow" && (verdict !== "reroute" || Number(other) === priority);
   const policies = listPolicies(view, router);
   // A src-ip route is overridden with a new reroute policy, but any existing policy could take precedence
   // over the new policy.
