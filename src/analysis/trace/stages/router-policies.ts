@@ -130,6 +130,7 @@ function reportPolicy(
     drop: "dropped",
     reroute: "rerouted",
     jump: "sent to another chain",
+    redirect: null,
     unknown: null,
   });
   if (verb === null) return reportUnknownAction(trace, router, rule);

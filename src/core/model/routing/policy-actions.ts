@@ -12,16 +12,31 @@ export function getPolicyVerdict({ action }: Policy) {
     drop: "drop",
     reroute: "reroute",
     jump: "unknown",
+    redirect: "unknown",
     unknown: "unknown",
   });
 }
 
 /** Checks whether a policy is known to send packets to its own next hops. */
 export function usesPolicyNexthops({ action }: Policy): boolean {
-  return decide(action, { allow: false, drop: false, reroute: true, jump: false, unknown: false });
+  return decide(action, {
+    allow: false,
+    drop: false,
+    reroute: true,
+    jump: false,
+    redirect: false,
+    unknown: false,
+  });
 }
 
 /** Checks whether a policy may forward a packet differently than the route lookup. A jump only selects other policies. */
 export function mayOverrideRoutes({ action }: Policy): boolean {
-  return decide(action, { allow: false, drop: false, reroute: true, jump: false, unknown: true });
+  return decide(action, {
+    allow: false,
+    drop: false,
+    reroute: true,
+    jump: false,
+    redirect: true,
+    unknown: true,
+  });
 }
