@@ -32,6 +32,7 @@ export type { GatewayPriority } from "./gateways/gateway-ports.ts";
 export {
   formatRedirectPortName,
   hasGatewayChassis,
+  listGatewayPorts,
   listNatPorts,
   listRouterPorts,
   parseRedirectPortName,

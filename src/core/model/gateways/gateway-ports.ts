@@ -34,6 +34,12 @@ export function hasGatewayChassis(port: LogicalRouterPort): boolean {
   return port.gateway_chassis.length > 0 || port.ha_chassis_group !== null;
 }
 
+/** Returns the ports of a router that have gateway chassis. */
+export const listGatewayPorts = memoizePerPass(
+  (view: ZoneView, router: LogicalRouter): readonly LogicalRouterPort[] =>
+    listRouterPorts(view, router).filter(hasGatewayChassis),
+);
+
 /**
  * Returns the ports at which ovn-northd applies a NAT rule. The list is empty if ovn-northd ignores the rule.
  *

@@ -10,7 +10,15 @@ import {
   resolvePortGateways,
 } from "#core/model/gateways/gateways";
 import type { ZoneView } from "#core/model/index";
-import { formatRedirectPortName, hasGatewayChassis, isLocalChassis } from "#core/model/index";
+import {
+  formatRedirectPortName,
+  hasGatewayChassis,
+  isLocalChassis,
+  listGatewayPorts,
+} from "#core/model/index";
+import { hasBehavior } from "#core/model/releases/releases";
+import { isExternalPort } from "#core/model/routing/next-hops";
+import { findPeerRouterPort, findPortSwitch } from "#core/model/workloads/switch-ports";
 import {
   PEER_OPTION,
   REQUESTED_CHASSIS_OPTION,
@@ -45,7 +53,7 @@ export async function bindChangedTransitPorts(zone: SimulatedZone, original: Zon
   const { view } = zone;
   const writer = new BindingWriter(zone);
   for (const { name } of listLocalTransitPorts(original))
-    if (!view.nbIndexes.switchPortByName.has(name)) writer.remove(name);
+    if (!view.nbIndexes.switchPortByName.has(name)) writer.remove(name, formatRedirectPortName(name));
   for (const { name } of original.nb.Logical_Router_Port)
     if (!view.nbIndexes.routerPortByName.has(name)) writer.remove(name, formatRedirectPortName(name));
   for (const port of listLocalTransitPorts(view)) {
@@ -64,6 +72,7 @@ export async function bindChangedTransitPorts(zone: SimulatedZone, original: Zon
     });
     writer.write(peer.name, ...datapath, { type: "patch", options: { [PEER_OPTION.name]: port.name }, mac });
     writeRedirectBinding(writer, view, original, router, peer);
+    writeSwitchRedirectBinding(writer, view, original, port);
   }
   await writer.commit();
 }
@@ -101,6 +110,13 @@ export async function bindRemainingPorts(zone: SimulatedZone, original: ZoneView
       : { type: "remote", chassis: findChassis(chassis) };
     writer.write(port.name, router._uuid, "logical-router", columns);
   }
+  // These bindings also depend on the other ports of the router.
+  for (const port of nbIndexes.switchPortByType.find("router")) {
+    const old = original.nbIndexes.switchPortByName.get(port.name);
+    const [before, after] = [old && findRedirectedPort(original, old), findRedirectedPort(view, port)];
+    if (serializeRouterPort(original, before?.name ?? "") !== serializeRouterPort(view, after?.name ?? ""))
+      writeSwitchRedirectBinding(writer, view, original, port);
+  }
   await writer.commit();
 }
 
@@ -119,6 +135,34 @@ function writeRedirectBinding(
       chassis: selectActiveChassis(view, original, port),
     });
   else writer.remove(name);
+}
+
+function writeSwitchRedirectBinding(
+  writer: BindingWriter,
+  view: ZoneView,
+  original: ZoneView,
+  port: LogicalSwitchPort,
+): void {
+  const name = formatRedirectPortName(port.name);
+  const parent = findPortSwitch(view, port);
+  const peer = findRedirectedPort(view, port);
+  // A vendor's build can have the behavior before its release.
+  const isSupported = hasBehavior(view, "redirects-switch-port") || view.sbIndexes.portByName.has(name);
+  if (parent !== undefined && peer !== undefined && isSupported)
+    writer.write(name, parent._uuid, "logical-switch", {
+      type: "chassisredirect",
+      chassis: selectActiveChassis(view, original, peer),
+    });
+  else writer.remove(name);
+}
+
+/** Returns the peer of a switch port if that is the only gateway port of its router, and the switch has no localnet port. */
+function findRedirectedPort(view: ZoneView, port: LogicalSwitchPort): LogicalRouterPort | undefined {
+  const peer = findPeerRouterPort(view, port);
+  if (peer === undefined || !hasGatewayChassis(peer) || isExternalPort(view, peer)) return undefined;
+  const router = view.nbIndexes.routerByPort.get(peer._uuid);
+  if (router === undefined || router.enabled === false || isGatewayRouter(router)) return undefined;
+  return listGatewayPorts(view, router).length === 1 ? peer : undefined;
 }
 
 /** Checks whether SB has a router port with its current addresses. ovn-northd copies them verbatim. */
