@@ -2,6 +2,7 @@
 
 import { listNbWrites, setsOption } from "#analysis/fixes/nb-writes";
 import type { ChangeVerdict, SimulatedChange } from "#analysis/fixes/simulated-change";
+import type { FaultId } from "#core/model/diagnostics/faults";
 import { getFaultId } from "#core/model/diagnostics/faults";
 import { joinKey, memoizeByIdentity } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
@@ -42,6 +43,8 @@ interface ChangeDiagnosis {
   readonly warnings: readonly Problem[];
   /** The checks that report a new error after the change, whether or not it refuses the change. */
   readonly errorCodes: readonly string[];
+  /** The faults that `errors` report. */
+  readonly refusedFaults: ReadonlySet<FaultId>;
   /** Returns the findings of all states. The states must not have changed. */
   readonly listKnown: () => readonly DoctorFinding[];
 }
@@ -139,6 +142,7 @@ export async function diagnoseChange(change: ChangeToDiagnose): Promise<ChangeDi
   return {
     errorCodes: [...new Set(failures.map(({ code }) => code))],
     errors: refused.map((finding) => ({ ...toChangeProblem(finding), waiver: finding.id })),
+    refusedFaults: new Set(byVerdict.get("refuse")?.flatMap(({ faults = [] }) => faults)),
     warnings: describe("warn", "warning").map(toChangeProblem),
     listKnown: () => [...earlier.flatMap(diagnoseEarlier), ...findings],
   };

@@ -21,6 +21,7 @@
  *   judge a lost path alike. Both use the rules in `losses`, and `doctor` adds the row that has changed.
  *   `monitor` has no rules of its own: it keeps the earlier rows, and makes the same comparison.
  *   `findFailoverLosses` assigns no grades: it reports only the paths that become broken or unknown.
+ *   `findRouterLosses` compares the traffic that needs no transit, and so has no paths.
  */
 
 // The paths of one state.
@@ -50,6 +51,8 @@ export { selectChangedDomains } from "./changed-domains.ts";
 export { listChangedColumns } from "./changed-rows.ts";
 export type { FailoverLoss, PortFailover } from "./failover.ts";
 export { findFailoverLosses } from "./failover.ts";
+export type { RouterLoss } from "./losses/router-losses.ts";
+export { findRouterLosses } from "./losses/router-losses.ts";
 export type { DomainFilter } from "./probed-paths.ts";
 export type { NewlyBrokenPaths, PathPrediction } from "./reachability.ts";
 export { predictReachability } from "./reachability.ts";

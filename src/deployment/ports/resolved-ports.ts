@@ -72,10 +72,13 @@ export interface ResolvedTransitPort {
 
 /** Returns the ports that connect a router to a transit switch or to a transit router. */
 export function listInterconnectionPorts(view: ZoneView, router: LogicalRouter): LogicalRouterPort[] {
-  return listRouterPorts(view, router).filter((port) => {
-    if (port.peer === null) return isOnTransitSwitch(view, port);
-    return TRANSIT_ROUTER_OPTION.has(view.nbIndexes.routerPortByName.get(port.peer));
-  });
+  return listRouterPorts(view, router).filter((port) => isInterconnectionPort(view, port));
+}
+
+/** Checks whether a router port is on a transit switch, or is the peer of a transit router's port. */
+export function isInterconnectionPort(view: ZoneView, port: LogicalRouterPort | undefined): boolean {
+  if (port?.peer == null) return isOnTransitSwitch(view, port);
+  return TRANSIT_ROUTER_OPTION.has(view.nbIndexes.routerPortByName.get(port.peer));
 }
 
 /** Returns the router port that the named switch port is connected to, or undefined if there is none. */

@@ -81,7 +81,7 @@ export function nat(type: string, external_ip: string, logical_ip: string, more:
 }
 
 /** Appends rows to a column of a router, whose name must start with `lr`, or of a switch. */
-function addChildren(
+export function addChildren(
   n: Zone,
   owner: string,
   column: string,

@@ -1,13 +1,14 @@
 /** Recognizes the local paths that worked only while a drain or a failover kept two ports on one gateway. */
 
 import type { PathCause, PathCrossing } from "#analysis/paths/paths";
+import { findRedirectChassis } from "#core/model/gateways/chassis";
 import { compareGateways, getConfiguredPriority, listAssignedGateways } from "#core/model/gateways/gateways";
 import { findConnectedRouterPort } from "#deployment/ports/resolved-ports";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 
 /**
- * Checks whether differing gateways are the only cause of a loss, and the ports already preferred different gateways
- * while the paths worked. The end of such paths is the return to the configured state.
+ * Checks whether differing gateways are the only cause of a loss, and the ports were on one gateway although they
+ * preferred different ones. The end of such paths is the return to the configured state.
  *
  * @param crossings the crossings that the paths used in `before`
  */
@@ -17,13 +18,19 @@ export function workedByChance(
   causes: readonly PathCause[],
 ): boolean {
   if (causes.length === 0 || causes.some(({ cause }) => cause !== "gateways-differ")) return false;
-  const findPreferred = ({ zone, port }: PathCrossing["from"]) => {
+  const locate = ({ zone, port }: PathCrossing["from"]) => {
     const view = before.loadedZones.get(zone)?.view;
     const routerPort = view && findConnectedRouterPort(view, port);
-    return (view && routerPort ? listAssignedGateways(view, routerPort) : [])
+    if (view === undefined || routerPort === undefined) return {};
+    const [preferred] = listAssignedGateways(view, routerPort)
       .filter(({ canClaim }) => canClaim)
       .map(({ chassis, row }) => ({ chassis, priority: getConfiguredPriority(row) }))
-      .sort(compareGateways)[0]?.chassis;
+      .sort(compareGateways);
+    return { preferred: preferred?.chassis, active: findRedirectChassis(view, routerPort.name) };
   };
-  return crossings.some(({ from, to }) => from.zone === to.zone && findPreferred(from) !== findPreferred(to));
+  return crossings.some(({ from, to }) => {
+    const [first, second] = [locate(from), locate(to)];
+    // Paths between different gateways work while the switch redirects them, which is no chance.
+    return from.zone === to.zone && first.active === second.active && first.preferred !== second.preferred;
+  });
 }

@@ -32,6 +32,7 @@ import { findDomainJoins } from "./domain-joins.ts";
 import { listConnections, summarizePathEffects } from "./path-effects.ts";
 import { predictFailure } from "./predict-failure.ts";
 import { findRecordedFaultErrors } from "./recorded-faults.ts";
+import { findRouterTrafficErrors } from "./router-traffic.ts";
 import {
   createUnreadableZoneError,
   findDeletedInUseErrors,
@@ -211,6 +212,7 @@ export async function planChange(
       ...editErrors,
       ...(converged ? [] : [createNotConvergingProblem()]),
       ...diagnosis.errors,
+      ...(converged ? findRouterTrafficErrors([unchanged.state, after], diagnosis.refusedFaults) : []),
       ...findRecordedFaultErrors(unscoped, paths?.changes ?? [], muted),
       ...unknown.filter((zone) => request.requiresPeers || !isPeer(zone)).map(createUnreadableZoneError),
     ],

@@ -9,6 +9,7 @@ import type { DeploymentState } from "#deployment/state/deployment-state";
 export const JOIN_DOMAINS_WAIVER = "join-domains";
 /** The start of the reason that lets a manifest prune all objects of its name, which follows. */
 export const REPLACE_MANIFEST_PREFIX = "replace-manifest=";
+const ROUTER_TRAFFIC_PREFIX = "router-traffic=";
 const ZONE_PREFIX = "unreachable-zone=";
 /**
  * The maximum number of finding identities in a suggested `--allow` option. A longer list would fill the
@@ -24,6 +25,11 @@ export function getZoneWaiver(zone: string): string {
 /** Returns the reason that lets a change interrupt traffic until the next run of a zone that runs from cron. */
 export function getCronWaiver(zone: string): string {
   return `cron-zone=${zone}`;
+}
+
+/** Returns the reason that lets a change stop traffic of a router that needs no transit. */
+export function getRouterTrafficWaiver(zone: string, router: string): string {
+  return `${ROUTER_TRAFFIC_PREFIX}${zone}/${router}`;
 }
 
 export function listWaivedZones(allow: readonly string[] = []): string[] {
@@ -57,7 +63,7 @@ export function requireKnownWaivers({ zones }: DeploymentState, allow: readonly 
     const reject = (why: string, hint: string) =>
       new ProblemError(`cannot allow "${reason}": ${why}`, { code: "invalid-argument", hints: [hint] });
     if (reason === JOIN_DOMAINS_WAIVER || isJoinWaiver(reason)) continue;
-    if (reason.startsWith(REPLACE_MANIFEST_PREFIX)) continue;
+    if (reason.startsWith(REPLACE_MANIFEST_PREFIX) || reason.startsWith(ROUTER_TRAFFIC_PREFIX)) continue;
     const prefix = [ZONE_PREFIX, getCronWaiver("")].find((candidate) => reason.startsWith(candidate));
     if (prefix !== undefined) {
       if (zones.has(reason.slice(prefix.length))) continue;
@@ -67,7 +73,7 @@ export function requireKnownWaivers({ zones }: DeploymentState, allow: readonly 
     if (!DOCTOR_CHECKS.some((check) => check.code === code))
       throw reject(
         "unknown reason",
-        `expected a finding's identity or code, ${JOIN_DOMAINS_WAIVER}, ${REPLACE_MANIFEST_PREFIX}NAME, ${getCronWaiver("NAME")} or ${getZoneWaiver("NAME")}`,
+        `expected a finding's identity or code, ${JOIN_DOMAINS_WAIVER}, ${REPLACE_MANIFEST_PREFIX}NAME, ${getRouterTrafficWaiver("ZONE", "ROUTER")}, ${getCronWaiver("NAME")} or ${getZoneWaiver("NAME")}`,
       );
     if (code === reason && !isWaivableByCode(code))
       throw reject("the check reports many kinds of faults", "use the identity that the refusal prints");
@@ -82,7 +88,8 @@ export function listUnusedWaivers(refusals: readonly Problem[], allow: readonly 
   const waivers = refusals.flatMap(({ waiver }) => waiver ?? []);
   const missing = waivers.filter((waiver) => !allow.includes(waiver));
   return [...new Set(allow)]
-    .filter((reason) => findIdentityCode(reason) !== undefined && !waivers.includes(reason))
+    .filter((reason) => findIdentityCode(reason) !== undefined || reason.startsWith(ROUTER_TRAFFIC_PREFIX))
+    .filter((reason) => !waivers.includes(reason))
     .map((reason) => {
       const meant = findClosestMatch(reason, missing);
       const hints = meant === undefined ? [] : [`a similar error has the identity ${meant}`];

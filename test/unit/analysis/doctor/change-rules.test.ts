@@ -19,7 +19,7 @@ import { aggregateInAz2 } from "./cases/aggregates.ts";
 import { nbUuid } from "./cases/mutations.ts";
 import { addAssertion } from "./cases/ports.ts";
 import type { Scenario } from "./check-tables.ts";
-import { addNatAddresses, asPeer, buildState } from "./check-tables.ts";
+import { asPeer, buildState } from "./check-tables.ts";
 
 interface ChangeInput {
   readonly before?: Scenario;
@@ -62,7 +62,6 @@ const NAT = {
   location: "lr1-ls1",
 } as const;
 const TRANSIT_NAT = { ...NAT, transitSwitch: "ts1" };
-const withNat = addNatAddresses(1, "snat", "192.0.2.5");
 
 const routeEntry = (i: number): ForwardingEntry => ({
   ...OF_ROUTER,
@@ -83,20 +82,6 @@ const withOldOvn = (f: Fixture) => f.runOvnController("az1", "23.03.1");
 const withBug = combine(withOldOvn, setZoneOptions(1, { "ic-route-blacklist": "fd00::/64" }));
 
 test.each<[string, string, ChangeInput, string[]]>([
-  [
-    "IC0623",
-    "a NAT rule that stops",
-    { after: withNat, removed: [NAT] },
-    ["error: router lr1 would stop applying NAT rule snat"],
-  ],
-  ["IC0623", "a deleted NAT rule", { removed: [NAT] }, []],
-  ["IC0623", "a NAT rule that leaves a transit port", { after: withNat, removed: [TRANSIT_NAT] }, []],
-  [
-    "IC0623",
-    "a NAT rule whose port is attached",
-    { after: withNat, removed: [NAT], added: [TRANSIT_NAT] },
-    [],
-  ],
   [
     "IC0627",
     "NAT at a transit port",

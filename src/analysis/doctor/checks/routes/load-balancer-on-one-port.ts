@@ -1,13 +1,7 @@
 import { defineCheck } from "#analysis/doctor/model/check";
 import { createFaultId } from "#core/model/diagnostics/faults";
 import { isGatewayRouter } from "#core/model/gateways/chassis";
-import {
-  hasGatewayChassis,
-  listLoadBalancers,
-  listRouterPorts,
-  loadBalancerRef,
-  routerRef,
-} from "#core/model/index";
+import { listGatewayPorts, listLoadBalancers, loadBalancerRef, routerRef } from "#core/model/index";
 import { detectNorthdRelease, findNextChange, hasBehavior } from "#core/model/releases/releases";
 import { listInterconnectionPorts } from "#deployment/ports/resolved-ports";
 
@@ -27,7 +21,7 @@ export const loadBalancerOnOnePort = defineCheck({
     const northd = `ovn-northd ${certain ? release : `before ${findNextChange(release, FIXED_BEHAVIOR)}`}`;
     for (const router of view.nb.Logical_Router) {
       if (isGatewayRouter(router)) continue;
-      const ports = listRouterPorts(view, router).filter(hasGatewayChassis);
+      const ports = listGatewayPorts(view, router);
       if (ports.length < 2 || listInterconnectionPorts(view, router).length === 0) continue;
       const [first, ...others] = listLoadBalancers(view, router)
         .filter(({ vips }) => vips.size > 0)

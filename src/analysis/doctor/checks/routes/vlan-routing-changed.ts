@@ -2,7 +2,13 @@ import { defineCheck } from "#analysis/doctor/model/check";
 import { isGatewayRouter } from "#core/model/gateways/chassis";
 import { resolvePortGateways } from "#core/model/gateways/gateways";
 import type { ZoneView } from "#core/model/index";
-import { hasGatewayChassis, listRouterPorts, routerPortRef, routerRef } from "#core/model/index";
+import {
+  hasGatewayChassis,
+  listGatewayPorts,
+  listRouterPorts,
+  routerPortRef,
+  routerRef,
+} from "#core/model/index";
 import { findAttachedSwitch } from "#core/model/routing/next-hops";
 import { hasBridgeMapping, listLocalnetPorts } from "#core/model/workloads/switch-ports";
 import { NETWORK_NAME_OPTION, RESIDE_ON_GATEWAY_OPTION } from "#core/schema/keys/index";
@@ -24,7 +30,7 @@ export const vlanRoutingChanged = defineCheck({
       const networks = isGatewayRouter(router) ? [] : listCentralizedNetworks(view, router);
       const [first] = networks;
       if (first === undefined) continue;
-      const ports = listRouterPorts(view, router).filter(hasGatewayChassis);
+      const ports = listGatewayPorts(view, router);
       const interconnected = listInterconnectionPorts(view, router);
       const [transitPort] = ports.filter((port) => interconnected.includes(port));
       const uplinks = ports.filter((port) => !interconnected.includes(port));

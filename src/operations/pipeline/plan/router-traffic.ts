@@ -1,0 +1,69 @@
+/**
+ * Protects the traffic of a router that needs no transit. ovn-northd builds a router's NAT, load balancers and
+ * redirections differently for none, one and several gateway ports, and a transit port is usually such a port.
+ */
+
+import type { ComparedStates, RouterLoss } from "#analysis/reachability/index";
+import { findRouterLosses, withMemoizationInBoth } from "#analysis/reachability/index";
+import type { FaultId } from "#core/model/diagnostics/faults";
+import { createFaultId, getFaultId } from "#core/model/diagnostics/faults";
+import { listGatewayPorts } from "#core/model/index";
+import { formatCountedNoun } from "#core/util/counted-noun";
+import { groupByKeys, selectDistinct } from "#core/util/group-by";
+import type { Problem } from "#core/util/problem";
+import { formatNameList } from "#core/util/summarize-names";
+import { getRouterTrafficWaiver } from "./waivers.ts";
+
+const REDIRECTION_HINT =
+  "keep one gateway port on this router, and attach another router that routes to it; or add a localnet port to the switch";
+
+/**
+ * Returns one error for each cause of a loss on a router whose number of gateway ports changes.
+ *
+ * @param refusedFaults the faults that already refuse the change, with the waiver of their check
+ */
+export function findRouterTrafficErrors(
+  states: ComparedStates,
+  refusedFaults: ReadonlySet<FaultId>,
+): Problem[] {
+  const [before, after] = states;
+  const earlierZones = new Map(
+    [...before.loadedZones].map(([name, zone]) => [before.getConfigIndex(name), zone]),
+  );
+  return withMemoizationInBoth(states, () =>
+    [...after.loadedZones.values()].flatMap((zone) => {
+      const earlier = earlierZones.get(after.getConfigIndex(zone.name));
+      const isRefused = ({ flow: { rule }, obstacle }: RouterLoss) =>
+        refusedFaults.has(getFaultId(obstacle)) ||
+        (rule !== undefined && refusedFaults.has(createFaultId("not-translated", zone.name, rule.uuid)));
+      return [...zone.view.nb.Logical_Router].flatMap((router) => {
+        const old = earlier?.view.nb.Logical_Router.get(router._uuid);
+        if (earlier === undefined || old === undefined) return [];
+        const count = listGatewayPorts(zone.view, router).length;
+        if (count === listGatewayPorts(earlier.view, old).length) return [];
+        const losses = findRouterLosses(states, [earlier, zone], old).filter((loss) => !isRefused(loss));
+        const byCause = groupByKeys(losses, ({ obstacle }) => [getFaultId(obstacle)]);
+        return [...byCause.values()].flatMap((group) => describeLosses(zone.name, router.name, count, group));
+      });
+    }),
+  );
+}
+
+function describeLosses(
+  zone: string,
+  router: string,
+  gatewayPorts: number,
+  losses: readonly RouterLoss[],
+): Problem[] {
+  const obstacle = losses.find((loss) => loss.obstacle.certain)?.obstacle ?? losses[0]?.obstacle;
+  if (obstacle === undefined) return [];
+  const flows = selectDistinct(
+    losses.map(({ flow: { from, to } }) => `${from.label} to ${to.label}`),
+    (label) => label,
+  );
+  const text =
+    `with ${formatCountedNoun(gatewayPorts, "gateway port")}, router ${router} ${obstacle.certain ? "would" : "may"} ` +
+    `lose its own traffic (${formatNameList(flows)}): ${obstacle.text}`;
+  const hints = obstacle.cause === "no-localnet-port" && gatewayPorts > 1 ? [REDIRECTION_HINT] : [];
+  return [{ zone, text, hints, waiver: getRouterTrafficWaiver(zone, router) }];
+}

@@ -1,0 +1,243 @@
+/** Tests the plan of a change in the number of a router's gateway ports. */
+
+import { expect, test } from "vitest";
+import { findRedirectChassis } from "#core/model/gateways/chassis";
+import type { DatabaseEdit } from "#core/model/tables/database-edit";
+import { planChange, SimulatedDeployment } from "#operations/pipeline/index";
+import type { Row } from "#test/harness/analysis/deployment-fixture";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
+import {
+  acl,
+  addAcls,
+  addChildren,
+  addLoadBalancers,
+  addSwitchPorts,
+  combine,
+  nat,
+  route,
+  setRelease,
+  setRouterPort,
+  setSb,
+} from "#test/harness/analysis/fixture-mutations";
+import { labelToUuid } from "#test/harness/memory/fixture-database";
+import { createDeploymentWithVms } from "#test/unit/analysis/trace/fixtures";
+import { addChassis } from "#test/unit/deployment/gateway-mutations";
+import { buildState, requireZone } from "../fixture-states.ts";
+
+let nextKey = 100;
+
+const addDatapath =
+  (table: "Logical_Router" | "Logical_Switch", name: string): FixtureMutation =>
+  (fixture) =>
+    fixture.add("az1.nb", table, { name }).add("az1.sb", "Datapath_Binding", {
+      _uuid: name,
+      tunnel_key: nextKey++,
+      nb_uuid: labelToUuid("nb", table, name),
+    });
+
+const bind =
+  (logical_port: string, datapath: string, columns: Row): FixtureMutation =>
+  (fixture) =>
+    fixture.add("az1.sb", "Port_Binding", { logical_port, datapath, tunnel_key: nextKey++, ...columns });
+
+/** Connects a router to a switch. With a gateway, the port is the only gateway port of its router. */
+function connect(router: string, ls: string, network: string, gateway?: string): FixtureMutation {
+  const [name, link] = [`${router}-${ls}`, `${ls}-${router}`];
+  const mac = `0a:00:00:00:00:${(nextKey++ % 256).toString(16).padStart(2, "0")}`;
+  const redirect = { type: "chassisredirect", chassis: gateway };
+  return combine(
+    addChildren(1, router, "ports", "Logical_Router_Port", [{ name, mac, networks: [network] }]),
+    addSwitchPorts(1, ls, {
+      name: link,
+      type: "router",
+      addresses: ["router"],
+      options: { "router-port": name },
+    }),
+    bind(name, router, { type: "patch", mac: [`${mac} ${network}`], options: { peer: link } }),
+    bind(link, ls, { type: "patch", options: { peer: name } }),
+    (fixture) =>
+      gateway &&
+      combine(
+        (f) => f.add("az1.nb", "Gateway_Chassis", { name, chassis_name: gateway }),
+        setRouterPort(1, name, { gateway_chassis: [name] }),
+        bind(`cr-${name}`, router, redirect),
+        bind(`cr-${link}`, ls, redirect),
+      )(fixture),
+  );
+}
+
+const addVm = (name: string, ls: string, address: string, chassis: string) =>
+  combine(
+    addSwitchPorts(1, ls, {
+      name,
+      addresses: [`0a:00:00:00:01:${(nextKey++ % 256).toString(16).padStart(2, "0")} ${address}`],
+    }),
+    bind(name, ls, { chassis }),
+  );
+
+const addNat = (router: string, ...rows: Row[]) => addChildren(1, router, "nat", "NAT", rows);
+
+/** Router lre has the network `inner`, and an uplink on the switch `outer`, which has no localnet port. */
+const EDGE = combine(
+  createDeploymentWithVms,
+  setRelease(1, "26.03.1"),
+  addChassis("hv5", "hypervisor"),
+  addChassis("gw3", "registered"),
+  addDatapath("Logical_Router", "lre"),
+  addDatapath("Logical_Switch", "inner"),
+  addDatapath("Logical_Switch", "outer"),
+  connect("lre", "inner", "10.6.0.1/24"),
+  connect("lre", "outer", "198.51.100.10/24", "gw1"),
+  addVm("web", "inner", "10.6.0.2", "hv5"),
+  addVm("outside", "outer", "198.51.100.1", "gw1"),
+  addChildren(1, "lre", "static_routes", "Logical_Router_Static_Route", [route("0.0.0.0/0", "198.51.100.1")]),
+);
+const OFF_GATEWAY = setSb(1, "Port_Binding", "outside", { chassis: "hv5" });
+
+const addNeighbor = (gateway: string) =>
+  combine(
+    addDatapath("Logical_Router", "lrn"),
+    addDatapath("Logical_Switch", "far"),
+    connect("lrn", "far", "10.7.0.1/24"),
+    connect("lrn", "outer", "198.51.100.11/24", gateway),
+    addVm("client", "far", "10.7.0.2", "hv5"),
+    addNat("lrn", nat("snat", "198.51.100.11", "10.7.0.0/24")),
+    addNat("lre", nat("dnat_and_snat", "198.51.100.20", "10.6.0.2")),
+  );
+
+const attach = (router: string, gateway = "gw1"): DatabaseEdit<"nb"> => ({
+  database: "nb",
+  zone: "az1",
+  fill: (txn) => {
+    const chassis = txn.insert("Gateway_Chassis", { name: "new", chassis_name: gateway });
+    const port = txn.insert("Logical_Router_Port", {
+      name: "new",
+      mac: "0a:00:00:00:02:01",
+      networks: ["169.254.100.9/24"],
+      gateway_chassis: [chassis],
+    });
+    const link = txn.insert("Logical_Switch_Port", {
+      name: "ts1-new",
+      type: "router",
+      addresses: ["router"],
+      options: { "router-port": "new" },
+    });
+    for (const { _uuid, ports } of txn.find("Logical_Router", "name", router))
+      txn.update("Logical_Router", _uuid, { ports: [...ports, port] });
+    for (const { _uuid, ports } of txn.find("Logical_Switch", "name", "ts1"))
+      txn.update("Logical_Switch", _uuid, { ports: [...ports, link] });
+  },
+});
+
+const clearGateways = (port: string): DatabaseEdit<"nb"> => ({
+  database: "nb",
+  zone: "az1",
+  fill: (txn) => {
+    for (const { _uuid } of txn.find("Logical_Router_Port", "name", port))
+      txn.update("Logical_Router_Port", _uuid, { gateway_chassis: [] });
+  },
+});
+
+const WAIVER = "router-traffic=az1/lre";
+const withVip = addLoadBalancers(1, "lre", {
+  vips: { "198.51.100.80:80": "10.6.0.2:8080" },
+  protocol: "tcp",
+});
+const FLOATING_IP = nat("dnat_and_snat", "198.51.100.20", "10.6.0.2");
+
+test.each<[string, FixtureMutation[], string[]]>([
+  ["a host on the uplink's gateway", [addNat("lre", FLOATING_IP), withVip], []],
+  ["a host of the uplink on another chassis", [OFF_GATEWAY], [WAIVER]],
+  ["such a host and a floating IP", [OFF_GATEWAY, addNat("lre", FLOATING_IP)], [WAIVER]],
+  [
+    "such a host behind ACLs that allow one port",
+    [
+      OFF_GATEWAY,
+      addAcls(1, "outer", acl("from", "tcp.dst == 443", "allow-related"), acl("from", "ip", "drop")),
+    ],
+    [WAIVER],
+  ],
+  [
+    "such a host on a release without the redirection",
+    [OFF_GATEWAY, setRelease(1, "23.03.1"), (f) => f.drop("az1.sb", "Port_Binding", "cr-outer-lre")],
+    [],
+  ],
+  ["a neighboring router on the same gateway", [addNeighbor("gw1")], []],
+  ["a neighboring router on another gateway", [addNeighbor("gw3")], [WAIVER]],
+  [
+    "a NAT rule that its own check refuses",
+    [addNat("lre", nat("snat", "203.0.113.5", "10.6.0.0/24"))],
+    [expect.stringMatching(/^IC0623:/)],
+  ],
+])("a second gateway port, with %s", async (_, mutations, waivers) => {
+  const { errors } = await planChange(buildState([EDGE, ...mutations]), { edits: [attach("lre")] });
+  expect(
+    errors.map(({ waiver }) => waiver),
+    JSON.stringify(errors),
+  ).toEqual(waivers);
+});
+
+test.each<[string, FixtureMutation, string[]]>([
+  ["nothing else", () => null, []],
+  ["SNAT", addNat("lre", nat("snat", "198.51.100.10", "10.6.0.0/24")), [WAIVER]],
+  ["DNAT", addNat("lre", nat("dnat", "198.51.100.20", "10.6.0.2")), [WAIVER]],
+  ["a VIP", withVip, [WAIVER]],
+])("the loss of the last gateway port, with %s", async (_, mutation, waivers) => {
+  const { errors } = await planChange(buildState([EDGE, mutation]), { edits: [clearGateways("lre-outer")] });
+  expect([...new Set(errors.map(({ waiver }) => waiver))], JSON.stringify(errors)).toEqual(waivers);
+});
+
+test("a second gateway port does not silently separate two routers on different gateways", async () => {
+  const mutations = [
+    EDGE,
+    addDatapath("Logical_Router", "lrn"),
+    addDatapath("Logical_Switch", "far"),
+    connect("lrn", "far", "10.7.0.1/24"),
+    addVm("client", "far", "10.7.0.2", "hv5"),
+    bind("cr-ts1-az1", "ts1", { type: "chassisredirect", chassis: "gw1" }),
+  ];
+  const simulation = new SimulatedDeployment(buildState(mutations));
+  await simulation.apply(attach("lrn", "gw3"));
+  await simulation.converge();
+  const makeGatewayPort: DatabaseEdit<"nb"> = {
+    database: "nb",
+    zone: "az1",
+    fill: (txn) => {
+      const chassis = txn.insert("Gateway_Chassis", { name: "second", chassis_name: "gw1" });
+      for (const { _uuid } of txn.find("Logical_Router_Port", "name", "lr1-ls1"))
+        txn.update("Logical_Router_Port", _uuid, { gateway_chassis: [chassis] });
+    },
+  };
+  const { errors, paths } = await planChange(simulation.getState(), { edits: [makeGatewayPort] });
+  expect(errors.map(({ code }) => code)).toContain("IC0428");
+  expect(paths.map(({ grade }) => grade)).toContain("closed");
+});
+
+test.each([
+  ["26.03.1", "gw3"],
+  ["24.03.6", "gw3"],
+  ["24.03.5", undefined],
+])("the simulation redirects the switch port of an only gateway port on %s", async (release, chassis) => {
+  const simulate = async (edit: DatabaseEdit<"nb">, before: typeof start) => {
+    const simulation = new SimulatedDeployment(before);
+    await simulation.apply(edit);
+    await simulation.converge();
+    const state = simulation.getState();
+    const { view } = requireZone(state);
+    return {
+      state,
+      redirects: ["outer-lre", "ts1-new"].map((name) => findRedirectChassis(view, name)?.name),
+    };
+  };
+  const start = buildState([EDGE, setRelease(1, release)]);
+  const attached = await simulate(attach("lre", "gw3"), start);
+  expect(attached.redirects).toEqual([undefined, undefined]);
+  expect((await simulate(clearGateways("lre-outer"), attached.state)).redirects).toEqual([
+    undefined,
+    chassis,
+  ]);
+  expect((await simulate(clearGateways("new"), attached.state)).redirects).toEqual([
+    chassis && "gw1",
+    undefined,
+  ]);
+});
