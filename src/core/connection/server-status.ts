@@ -31,6 +31,10 @@ export type CertificateInfo = {
   readonly subject: string;
   readonly from: string;
   readonly until: string;
+  /** A hash of the public key. */
+  readonly keyId?: string;
+  /** The `keyId` of the certificate that has signed this one. Absent unless it is in the same chain or the CA file. */
+  readonly issuerKeyId?: string;
 };
 
 /** The result of probing one server. */

@@ -3,15 +3,17 @@
  * cluster members and expiring certificates would go unnoticed until a failover.
  */
 
-import { X509Certificate } from "node:crypto";
+import type { X509Certificate } from "node:crypto";
 import type { TlsOptions } from "ovsdb-client-ts";
 import type { Connection } from "ovsdb-client-ts/internal";
+import { fetchPeerCertificates, findCertificateInUse, getPeerCertificates } from "ovsdb-client-ts/internal";
 import {
-  fetchPeerCertificates,
-  findCertificateInUse,
-  getPeerCertificates,
-  readPemFile,
-} from "ovsdb-client-ts/internal";
+  findCaFile,
+  findIssuerKeyId,
+  getKeyId,
+  readCaCertificates,
+  readCertificates,
+} from "#core/connection/certificate-issuers";
 import type { DatabaseServers, ProbeLimits } from "#core/connection/database-servers";
 import type { ServerConnection } from "#core/connection/server-connection";
 import { findSchemaVersion, getFirstRow } from "#core/connection/server-connection";
@@ -38,18 +40,19 @@ export async function probeServers(group: DatabaseServers, limits: ProbeLimits):
   await group.identify({ ...limits, needsLeader: true, needsAll: true });
   const index = await group.waitForLog();
   await group.waitForSilentServers(limits);
+  const usesTls = group.connections.some(({ remote }) => remote.startsWith("ssl:"));
+  const authorities = usesTls ? readCaCertificates(tls) : [];
   const servers = await Promise.all(
     group.connections.map(async (connection) => {
       const { result } = connection;
-      const [state, certificates] = await Promise.all([
+      const [state, chain] = await Promise.all([
         readReportedState(connection, group.database, limits),
         readServerCertificates(connection, tls, limits),
       ]);
-      return { ...result, state, certificates };
+      return { ...result, state, certificates: describeCertificates(chain, authorities) };
     }),
   );
-  const usesTls = servers.some(({ remote }) => remote.startsWith("ssl:"));
-  const files = usesTls ? readCertificateFiles(tls) : [];
+  const files = usesTls ? describeCertificateFiles(tls, authorities) : [];
   return { timestamp, servers, index, files, unverified: usesTls && tls.caCert === "none" };
 }
 
@@ -81,43 +84,44 @@ async function readServerCertificates(
   { remote, connection, hasSocketError }: ServerConnection,
   tls: TlsOptions,
   { timeout }: ProbeLimits,
-): Promise<CertificateInfo[]> {
-  const known = connection ? getPeerCertificates(connection).map(describeCertificate) : [];
-  const isDue = known.some(({ until }) => Date.parse(until) < Date.now() + EXPIRY_WARNING_MS);
+): Promise<X509Certificate[]> {
+  const known = connection ? getPeerCertificates(connection) : [];
+  const isDue = known.some(({ validTo }) => Date.parse(validTo) < Date.now() + EXPIRY_WARNING_MS);
   const needsHandshake = connection ? isDue && reported.has(connection) : hasSocketError;
   if (connection) reported.add(connection);
   if (!needsHandshake) return known;
-  return fetchPeerCertificates(remote, { tls, signal: AbortSignal.timeout(timeout) }).then(
-    (chain) => chain.map(describeCertificate),
-    () => known,
+  return fetchPeerCertificates(remote, { tls, signal: AbortSignal.timeout(timeout) }).catch(() => known);
+}
+
+/** Describes the local certificates that are in use. */
+function describeCertificateFiles(
+  tls: TlsOptions,
+  authorities: readonly X509Certificate[],
+): CertificateFile[] {
+  const files = [
+    ["certificate", tls.certificate, readCertificates(() => findCertificateInUse(tls))],
+    ["ca-cert", findCaFile(tls), authorities],
+  ] as const;
+  return files.flatMap(([option, file, own]) =>
+    file === undefined ? [] : { option, file, certificates: describeCertificates(own, authorities) },
   );
 }
 
-/** Reads the local certificates that are in use. Unreadable files are reported when connecting, not here. */
-function readCertificateFiles(tls: TlsOptions): CertificateFile[] {
-  const { certificate, caCert, bootstrapCaCert } = tls;
-  const ca = caCert ?? bootstrapCaCert;
-  const files = [
-    ...(certificate === undefined
-      ? []
-      : [["certificate", certificate, () => findCertificateInUse(tls)] as const]),
-    ...(ca === undefined || ca === "none" ? [] : [["ca-cert", ca, () => readPemFile(ca)] as const]),
-  ];
-  return files.map(([option, file, read]) => ({ option, file, certificates: readCertificates(read) }));
-}
-
-function readCertificates(read: () => Buffer | undefined): CertificateInfo[] {
-  try {
-    const text = read()?.toString("latin1") ?? "";
-    const parts = text.match(/-----BEGIN CERTIFICATE-----.*?-----END CERTIFICATE-----/gs) ?? [];
-    return parts.map((part) => describeCertificate(new X509Certificate(part)));
-  } catch {
-    return [];
-  }
-}
-
-function describeCertificate({ subject, validFrom, validTo }: X509Certificate): CertificateInfo {
+function describeCertificates(
+  certificates: readonly X509Certificate[],
+  authorities: readonly X509Certificate[],
+): CertificateInfo[] {
   const iso = (time: string) => new Date(time).toISOString();
-  // Node.js separates the attributes of the subject with newlines.
-  return { subject: subject.split("\n").join(", "), from: iso(validFrom), until: iso(validTo) };
+  const candidates = [...certificates, ...authorities];
+  return certificates.map((certificate) => {
+    const issuerKeyId = findIssuerKeyId(certificate, candidates);
+    return {
+      // Node.js separates the attributes of the subject with newlines, and omits an empty subject.
+      subject: (certificate.subject ?? "").split("\n").join(", "),
+      from: iso(certificate.validFrom),
+      until: iso(certificate.validTo),
+      keyId: getKeyId(certificate),
+      ...(issuerKeyId !== undefined && { issuerKeyId }),
+    };
+  });
 }

@@ -123,7 +123,15 @@ function decodeCertificates(json: JsonValue): CertificateInfo[] {
       getString(certificate, "from"),
       getString(certificate, "until"),
     ];
-    return subject === null || from === null || until === null ? [] : [{ subject, from, until }];
+    if (subject === null || from === null || until === null) return [];
+    const [keyId, issuerKeyId] = [getString(certificate, "keyId"), getString(certificate, "issuerKeyId")];
+    return {
+      subject,
+      from,
+      until,
+      ...(keyId !== null && { keyId }),
+      ...(issuerKeyId !== null && { issuerKeyId }),
+    };
   });
 }
 

@@ -51,6 +51,8 @@ export const CONTROLLER_PROBLEM_KEY = zoneIds.string("interconn-problem");
 export const WRITE_CONFLICT_KEY = zoneIds.string("interconn-write-conflict");
 /** The expiry date of the controller's certificate: ISO 8601, UTC. Absent without TLS. */
 export const CERTIFICATE_EXPIRY_KEY = zoneIds.string("interconn-cert-expiry");
+/** The comma-separated key IDs of the CAs that have issued the controller's certificates. Absent if one is unknown. */
+export const CERTIFICATE_ISSUERS_KEY = zoneIds.string("interconn-cert-issuers");
 /** `cron` if the zone runs `ovn-icctl sync --once` periodically instead of a controller. */
 export const CONTROLLER_MODE_KEY = zoneIds.string("interconn-mode");
 /** The seconds between two runs of `sync --once`. Absent if the operator has not stated them. */

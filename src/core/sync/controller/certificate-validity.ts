@@ -3,12 +3,14 @@
 import { X509Certificate } from "node:crypto";
 import type { TlsOptions } from "ovsdb-client-ts";
 import { findCertificateInUse } from "ovsdb-client-ts/internal";
+import { findIssuerKeyId, readCaCertificates, readCertificates } from "#core/connection/certificate-issuers";
 
 /** The validity of the certificate that new connections present, as of the last call to {@link reload}. */
 export class CertificateValidity {
   readonly #tls: TlsOptions;
   #pem: Buffer | undefined;
   #validity: Record<"from" | "until", Date> | null = null;
+  #issuerKeyId: string | undefined;
 
   constructor(tls: TlsOptions) {
     this.#tls = tls;
@@ -19,12 +21,20 @@ export class CertificateValidity {
     return this.#validity?.until.toISOString();
   }
 
+  /** The key ID of the issuer. Undefined unless it was in the certificate's file or the CA file at the last renewal. */
+  get issuerKeyId(): string | undefined {
+    return this.#issuerKeyId;
+  }
+
   /** Reads the key and the certificate. A half-finished renewal changes nothing. */
   reload(): void {
     const pem = findCertificateInUse(this.#tls);
     if (pem === undefined || this.#pem?.equals(pem)) return;
     this.#pem = pem;
-    const { validFrom, validTo } = new X509Certificate(pem);
+    const certificate = new X509Certificate(pem);
+    const candidates = [...readCertificates(() => pem), ...readCaCertificates(this.#tls)];
+    this.#issuerKeyId = findIssuerKeyId(certificate, candidates);
+    const { validFrom, validTo } = certificate;
     const [from, until] = [new Date(validFrom), new Date(validTo)];
     this.#validity = Number.isNaN(from.getTime() + until.getTime()) ? null : { from, until };
   }

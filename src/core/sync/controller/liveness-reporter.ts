@@ -245,12 +245,14 @@ export class LivenessReporter {
     // time, write to NB only to publish a lasting problem.
     if (reason === null && !this.#host.areDatabasesChecked()) return null;
     const [firstExpiry] = Array.from(this.#certificates.values(), ({ expiry }) => expiry).sort();
+    const issuers = new Set(Array.from(this.#certificates.values(), ({ issuerKeyId }) => issuerKeyId));
     this.#publisher.publish(
       {
         // The previous reason stays until the instance can work, or until a new problem has lasted.
         problem: problems.length === 0 ? null : (reason ?? undefined),
         writeConflict: this.#writeConflict,
         certificateExpiry: this.#certificates.size === 0 ? null : firstExpiry,
+        certificateIssuers: issuers.size === 0 || issuers.has(undefined) ? null : [...issuers].sort().join(),
         mode: this.#mode === "cron" ? "cron" : null,
         cronInterval: this.#cronInterval,
         ...(this.#mode === "daemon" && { cronLastRun: null, cronResolution: null }),

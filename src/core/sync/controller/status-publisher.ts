@@ -5,6 +5,7 @@
 import { readControllerStatus } from "#core/model/liveness/liveness-protocol";
 import {
   CERTIFICATE_EXPIRY_KEY,
+  CERTIFICATE_ISSUERS_KEY,
   CONTROLLER_MODE_KEY,
   CONTROLLER_PROBLEM_KEY,
   CRON_INTERVAL_KEY,
@@ -23,6 +24,7 @@ const STATUS_KEYS = {
   problem: CONTROLLER_PROBLEM_KEY,
   writeConflict: WRITE_CONFLICT_KEY,
   certificateExpiry: CERTIFICATE_EXPIRY_KEY,
+  certificateIssuers: CERTIFICATE_ISSUERS_KEY,
   mode: CONTROLLER_MODE_KEY,
   cronInterval: CRON_INTERVAL_KEY,
   cronLastRun: CRON_LAST_RUN_KEY,

@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
@@ -52,6 +52,12 @@ test("doctor reports lost cluster members and expiring certificates", async () =
     expect.stringMatching(/^IC0904 \S+: CA certificate CN=ca expires on /),
     expect.stringMatching(/^IC0904 \S+: server certificate CN=server expires on /),
     `IC0906 ${remotes.join(", ")}: the server certificate is not verified (--ca-cert=none), so the server can be impersonated`,
+  ]);
+
+  const bundle = join(directory, "bundle.pem");
+  writeFileSync(bundle, [tls.ca, tls.otherCa].map((file) => readFileSync(file, "utf8")).join(""));
+  expect((await ask(bundle)).filter((text) => text.includes("has issued none"))).toEqual([
+    expect.stringContaining("CN=other-ca"),
   ]);
 
   const leader = await cluster.leader();

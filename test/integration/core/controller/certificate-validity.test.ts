@@ -2,6 +2,7 @@ import { X509Certificate } from "node:crypto";
 import { copyFileSync, readFileSync, writeFileSync } from "node:fs";
 import { makeCertificates } from "ovsdb-client-ts/testing";
 import { expect, onTestFinished, test, vi } from "vitest";
+import { getKeyId } from "#core/connection/certificate-issuers";
 import { CertificateValidity } from "#core/sync/controller/certificate-validity";
 import { createTempDirectory } from "#test/harness/programs/ic-daemon";
 
@@ -20,6 +21,7 @@ test("a certificate is valid from its first to its last moment, even during a re
   copyFileSync(pki.serverCert, path);
   file.reload();
   expect(file.expiry).toBe(new Date(until).toISOString());
+  expect(file.issuerKeyId).toBe(getKeyId(new X509Certificate(readFileSync(pki.ca))));
   onTestFinished(() => void vi.useRealTimers());
   const describeAt = (time: number) => {
     vi.setSystemTime(time);

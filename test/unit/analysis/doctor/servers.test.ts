@@ -262,6 +262,42 @@ test.each([
   },
 );
 
+const issue = (keyId: string, issuerKeyId?: string) => ({ ...VALID, keyId, issuerKeyId });
+const RETIRED = { ...EXPIRED, keyId: "old", issuerKeyId: "old" };
+
+test.each([
+  ["no certificate", "note", [[issue("db", "new")]]],
+  ["the server's certificate", "error", [[issue("db", "old")]]],
+  ["the server's intermediate CA", "error", [[issue("db", "sub"), issue("sub", "old")]]],
+  ["no certificate, but an issuer is unknown", "error", [[issue("db", "sub"), issue("sub")]]],
+  ["no certificate, but a server is unreachable", "error", [[issue("db", "new")], []]],
+  ["no certificate, but the snapshot has no issuers", "error", [[VALID]]],
+])("an expired CA that has issued %s has the severity %s", (_, severity, chains) => {
+  const servers = chains.map((certificates, i) => ({ ...server(`ssl:${i}:6646`), certificates }));
+  const files = [{ option: "ca-cert", file: "ca.pem", certificates: [issue("new", "new"), RETIRED] }];
+  expect(runCheck("IC0904", { probe: { ...probe, servers, files } })).toMatchObject([{ severity }]);
+});
+
+test.each([
+  ["new", "note"],
+  ["new,old", "error"],
+  [undefined, "error"],
+])("if a controller publishes the issuers %s, an expired CA has the severity %s", (issuers, severity) => {
+  const { dumps } = new DeploymentFixture().set("az1.nb", "NB_Global", "az1", {
+    external_ids: {
+      "interconn-cert-expiry": VALID.until,
+      ...(issuers && { "interconn-cert-issuers": issuers }),
+    },
+  });
+  const certificates = [{ ...VALID, keyId: "new", issuerKeyId: "new" }, RETIRED];
+  const report = { ...probe, files: [{ option: "ca-cert" as const, file: "ca.pem", certificates }] };
+  const zones = dumps.zones.map((zone) => ({ ...zone, nb: { ...zone.nb, probe: report } }));
+  const { findings } = runChecks(new DeploymentState({ ...dumps, zones }), [getCheck("IC0904")], {
+    withoutPaths: true,
+  });
+  expect(findings).toMatchObject([{ severity }]);
+});
+
 test.each([
   [
     "IC0907",

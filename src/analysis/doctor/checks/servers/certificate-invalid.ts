@@ -1,5 +1,5 @@
 import type { ObservedCertificate } from "#analysis/doctor/facts/servers/certificates";
-import { listCertificates } from "#analysis/doctor/facts/servers/certificates";
+import { findKeysInUse, listCertificates } from "#analysis/doctor/facts/servers/certificates";
 import { skipUnlessProbed } from "#analysis/doctor/facts/servers/databases";
 import { defineCheck } from "#analysis/doctor/model/check";
 import type { Finding } from "#analysis/fixes/finding";
@@ -17,10 +17,15 @@ export const certificateInvalid = defineCheck({
   requires: [],
   skipReason: skipUnlessProbed,
   *find(deployment) {
+    const keysInUse = findKeysInUse(deployment);
     for (const observed of listCertificates(deployment)) {
-      const finding = checkValidity(observed);
-      if (finding === null) continue;
+      const invalidity = checkValidity(observed);
+      if (invalidity === null) continue;
       const { zone, certificate, source, role } = observed;
+      const isUnused = certificate.keyId !== undefined && keysInUse?.has(certificate.keyId) === false;
+      const finding: typeof invalidity = isUnused
+        ? { text: `${invalidity.text}; it has issued none of the certificates in use`, severity: "note" }
+        : invalidity;
       const isController = role === "controller";
       const subject = isController
         ? `the certificate of the controller of zone ${zone}`

@@ -1,5 +1,7 @@
 import type { CertificateInfo } from "#core/connection/server-status";
 import { readControllerStatus } from "#core/model/liveness/liveness-protocol";
+import { CERTIFICATE_ISSUERS_KEY } from "#core/schema/keys/index";
+import { groupByKeys } from "#core/util/group-by";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isPeer } from "#deployment/state/deployment-state";
 import { listProbedDatabases } from "./databases.ts";
@@ -48,12 +50,34 @@ function* listControllerCertificates({ zones }: DeploymentState): Generator<Obse
     const now = dumps.nb.probe?.timestamp;
     // The date remains in NB after a rollback to OVN's controller.
     if (until === null || now === undefined || liveness.activeController === "ovn") continue;
-    yield {
-      zone,
-      certificate: { subject: "", until },
-      source: zone,
-      role: "controller",
-      observedAt: Date.parse(now),
-    };
+    const origin = { zone, source: zone, role: "controller", observedAt: Date.parse(now) } as const;
+    const issuers = CERTIFICATE_ISSUERS_KEY.get(global)
+      ?.split(",")
+      .map((issuerKeyId) => ({ issuerKeyId }));
+    for (const issuer of issuers ?? [{}]) yield { ...origin, certificate: { subject: "", until, ...issuer } };
   }
+}
+
+/**
+ * Returns the key IDs in the chains of the servers, the client and the controllers. Returns null if a chain cannot be
+ * followed to its root or a server's certificate was not read, because any CA can then be in use.
+ */
+export function findKeysInUse(deployment: DeploymentState): ReadonlySet<string> | null {
+  const hasUnseenServer = [...listProbedDatabases(deployment)].some(({ probe }) =>
+    probe.servers.some(({ remote, certificates }) => remote.startsWith("ssl:") && certificates.length === 0),
+  );
+  const all = listCertificates(deployment);
+  const leaves = all.filter(({ role }) => role !== "CA").map(({ certificate }) => certificate);
+  if (hasUnseenServer || leaves.length === 0) return null;
+  const byKey = groupByKeys(all, ({ certificate }) => [certificate.keyId]);
+  // A controller publishes only its issuer.
+  const pending = new Set(leaves.map(({ keyId, issuerKeyId }) => keyId ?? issuerKeyId));
+  const used = new Set<string>();
+  for (const key of pending) {
+    const issuers = byKey.get(key)?.flatMap(({ certificate }) => certificate.issuerKeyId ?? []) ?? [];
+    if (key === undefined || issuers.length === 0) return null;
+    used.add(key);
+    for (const issuer of issuers) pending.add(issuer);
+  }
+  return used;
 }
