@@ -2,9 +2,14 @@
 
 import type { Fault } from "#core/model/diagnostics/faults";
 import { findBoundChassis } from "#core/model/gateways/chassis";
+import { groupByKeys, joinKey, memoizeByIdentity } from "#core/model/index";
 import { findPortSwitch, listSwitchPorts } from "#core/model/workloads/switch-ports";
+import type { EchoEndpoint } from "#core/net/echo-request";
 import { pairEchoEndpoints } from "#core/net/echo-request";
-import { toHostPrefix } from "#core/net/prefix";
+import { hostKeys } from "#core/net/port-addresses";
+import { formatAddress, toHostPrefix } from "#core/net/prefix";
+import { TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
+import type { LogicalSwitch } from "#core/schema/nb";
 import type { ActiveGateway } from "#deployment/gateways/tunnel-observations";
 import { resolveZoneTransitPorts } from "#deployment/ports/resolved-ports";
 import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
@@ -13,15 +18,24 @@ import { getFaultCode } from "../faults/catalog.ts";
 import type { TraceState } from "./state/trace-state.ts";
 import { traceFrom, traceReply } from "./walk.ts";
 
+/** The predicted result of a probe. */
+interface ProbeOutcome {
+  /** Whether a missing reply proves nothing about the tunnel. */
+  readonly isInconclusive: boolean;
+  /** The obstacles that leave the probe unanswered. */
+  readonly drops: readonly Fault[];
+}
+
 /**
- * Checks whether a gateway sends probes to another, and the configuration certainly drops each probe or its reply.
- * Returns false if a zone or a transit switch was not read, because its probes may pass.
+ * Checks whether a gateway sends probes to another, and each of them can be lost on a working tunnel: the configuration
+ * certainly drops it or its reply, or one of its addresses is a duplicate. Returns false if a transit switch was not
+ * read, because its probes may pass.
  */
 export function dropsAllProbes(deployment: DeploymentState, from: ActiveGateway, to: ActiveGateway): boolean {
   return withMemoization(deployment, () => {
     let hasProbe = false;
-    for (const drops of traceProbes(deployment, from, to)) {
-      if (drops.length === 0) return false;
+    for (const { isInconclusive } of traceProbes(deployment, from, to)) {
+      if (!isInconclusive) return false;
       hasProbe = true;
     }
     return hasProbe;
@@ -35,7 +49,7 @@ export function findProbeRule(
   to: ActiveGateway,
 ): Fault | undefined {
   return withMemoization(deployment, () => {
-    for (const drops of traceProbes(deployment, from, to)) {
+    for (const { drops } of traceProbes(deployment, from, to)) {
       const rule = drops.find(({ cause }) => getFaultCode(cause) === null);
       if (rule !== undefined) return rule;
     }
@@ -43,18 +57,49 @@ export function findProbeRule(
   });
 }
 
-/** Yields the obstacles that leave each probe unanswered. The list is empty if the probe may get a reply. */
+/** Yields the outcome of each probe. A probe to a zone that was not read is not traced, because it may pass. */
 function* traceProbes(
   deployment: DeploymentState,
   from: ActiveGateway,
   to: ActiveGateway,
-): Generator<readonly Fault[]> {
+): Generator<ProbeOutcome> {
   const { zone } = from;
-  if (lacksTransits(deployment) || !isLoaded(zone) || !isLoaded(to.zone)) return;
-  for (const { row, start } of listProbes(deployment, zone, from.name, to.name))
-    for (const request of traceFrom(deployment, { zone: zone.name, row }, start))
-      yield listDrops(deployment, request, row.port.name);
+  if (lacksTransits(deployment) || !isLoaded(zone)) return;
+  for (const { row, start, ends } of listProbes(deployment, zone, from.name, to.name)) {
+    const isDuplicate = ends.some((end) => hasDuplicateAddress(deployment, row.ls, end));
+    if (isDuplicate || !isLoaded(to.zone)) yield { isInconclusive: isDuplicate, drops: [] };
+    else
+      for (const request of traceFrom(deployment, { zone: zone.name, row }, start)) {
+        const drops = listDrops(deployment, request, row.port.name);
+        yield { isInconclusive: drops.length > 0, drops };
+      }
+  }
 }
+
+/** Checks whether several ports of a transit switch have an end's MAC or IP address. Any of them can get its packets. */
+function hasDuplicateAddress(deployment: DeploymentState, ls: LogicalSwitch, end: EchoEndpoint): boolean {
+  const [owners, transit] = [groupPortsByAddress(deployment), TRANSIT_SWITCH_KEY.get(ls) ?? ""];
+  return hostKeys([end.mac, formatAddress(end.address)]).some(
+    (key) => (owners.get(joinKey(transit, key))?.length ?? 0) > 1,
+  );
+}
+
+/** Groups the ports by transit switch and address. Without IC-SB, only the ports of the zones that were read count. */
+const groupPortsByAddress = memoizeByIdentity((deployment: DeploymentState) => {
+  const ports = deployment.isAvailable("icSb")
+    ? Array.from(deployment.ic.icSb.Port_Binding, (row) => ({
+        transit: row.transit_switch,
+        addresses: [row.address],
+      }))
+    : [...deployment.loadedZones.values()]
+        .flatMap((zone) => resolveZoneTransitPorts(deployment, zone))
+        .flatMap(({ transit, routerPort: port }) =>
+          port ? { transit, addresses: [port.mac, ...port.networks] } : [],
+        );
+  return groupByKeys(ports, ({ transit, addresses }) =>
+    [...new Set(hostKeys(addresses))].map((key) => joinKey(transit, key)),
+  );
+});
 
 /** Yields the requests that the watcher injects into the transit switches. See `findPingTargets`. */
 function* listProbes(deployment: DeploymentState, zone: LoadedZone, from: string, to: string) {
@@ -73,7 +118,8 @@ function* listProbes(deployment: DeploymentState, zone: LoadedZone, from: string
           service: null,
           isReply: false,
         };
-        yield { row: { ls, port }, start: { packet, chassis, lookups: [], canCreateConnection: true } };
+        const start = { packet, chassis, lookups: [], canCreateConnection: true };
+        yield { row: { ls, port }, start, ends: [source, destination] };
       }
     }
   }

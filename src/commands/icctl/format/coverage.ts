@@ -105,7 +105,7 @@ interface UntestedParts {
   readonly verbose?: boolean;
 }
 
-const DROPPED_PROBES = "a policy, an ACL or a disabled port drops the probes";
+const DROPPED_PROBES = "a policy, an ACL, a disabled port or a duplicate address drops the probes";
 
 /**
  * Returns the line that replaces `describePeers` and `describeUntested` without `-v`, if any part was not tested. The

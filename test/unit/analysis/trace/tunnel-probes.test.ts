@@ -72,6 +72,34 @@ test.each([
   ]);
 });
 
+/** Adds a port of a third gateway to IC-SB. */
+function addThirdPort(address: string, transit_switch = "ts1"): FixtureMutation {
+  const port = { logical_port: "third", availability_zone: "az2", tunnel_key: 9, transit_switch, address };
+  return (fixture) => fixture.add("ic.sb", "Port_Binding", port);
+}
+
+test.each([
+  ["the source address", "unknown", addThirdPort("02:00:00:00:00:09 169.254.100.1/24")],
+  ["the destination address", "unknown", addThirdPort("02:00:00:00:00:09 169.254.100.2/24")],
+  ["the source MAC", "unknown", addThirdPort("aa:aa:aa:aa:aa:01 169.254.100.9/24")],
+  ["its own address", "down", addThirdPort("02:00:00:00:00:09 169.254.100.9/24")],
+  ["the source address on another switch", "down", addThirdPort("02:00:00:00:00:09 169.254.100.1/24", "ts9")],
+])(
+  "if a third port has %s, a missing reply from a zone or a peer leaves the tunnel %s",
+  (_, state, mutate) => {
+    const deployment = build([NO_REPLY, mutate]);
+    const { dumps } = deployment;
+    const withPeer = new DeploymentState({ ...dumps, zones: dumps.zones.slice(0, 1) });
+    expect([deployment, withPeer].flatMap(listStates)).toEqual([state, state]);
+    expect(listObservedFaults(deployment)).toHaveLength(state === "down" ? 1 : 0);
+  },
+);
+
+test("a missing reply counts if only one tenant's probes have a duplicate address", () => {
+  const duplicate = addThirdPort("02:00:00:00:00:09 169.254.100.1/24");
+  expect(listStates(build([NO_REPLY, duplicate], buildTenantFixture(2)))).toEqual(["down"]);
+});
+
 test("a cause on the gateway's host counts although the probes are dropped", () => {
   expect(listStates(build([record("gw1", [down("gw2", "no-route")]), dropReplies()]))).toEqual(["down"]);
 });
