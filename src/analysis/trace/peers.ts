@@ -66,8 +66,8 @@ export function locateInPeer(
       domains.flatMap((domain) => listPeerNetworks(deployment, domain)),
       ({ key, zone }) => {
         // A default route locates the address only if the endpoint names the route's zone.
-        const { unreadZone } = endpoint;
-        const isCandidate = unreadZone === undefined ? !key.endsWith("/0") : unreadZone === zone;
+        const { namedZone } = endpoint;
+        const isCandidate = namedZone === undefined ? !key.endsWith("/0") : namedZone === zone;
         return isCandidate ? [key] : [];
       },
     );

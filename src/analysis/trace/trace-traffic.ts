@@ -12,6 +12,7 @@ import { listPeerZones, listUnavailableDatabases, withMemoization } from "#deplo
 import type { TraceService } from "../routing/packet.ts";
 import type { TraceEndpoint } from "./endpoints/endpoints.ts";
 import { findTraceEndpoints } from "./endpoints/endpoints.ts";
+import { requireTargetZone } from "./endpoints/target-zone.ts";
 import { locateInPeer } from "./peers.ts";
 import type { TraceResult } from "./trace.ts";
 import { tracePacket } from "./trace.ts";
@@ -70,6 +71,7 @@ export function traceFamily(state: DeploymentState, query: TraceQuery): TraceRes
       `${toPrintable(source)} and ${toPrintable(target)} have no address family in common`,
       { code: "invalid-argument" },
     );
+  requireTargetZone(target, to, found.forward.paths);
   return found;
 }
 
@@ -97,7 +99,9 @@ function resolveTarget(
   const address = parseAddress(text.slice(text.lastIndexOf("/") + 1));
   if (address === null || matches.every(({ at }) => at === null)) return matches;
   const own = selectInDomainOf(deployment, matches, source);
-  return own.length > 0 ? own : [{ at: null, addresses: [address], foreignMatches: matches.length }];
+  if (own.length > 0) return own;
+  const namedZone = text.includes("/") ? matches[0]?.at?.zone : undefined;
+  return [{ at: null, addresses: [address], foreignMatches: matches.length, namedZone }];
 }
 
 /**
@@ -140,7 +144,8 @@ function requireTraceEndpoint(
 ): TraceEndpoint {
   const [first, ...others] = matches;
   if (first === undefined) {
-    const zone = /^([^/]+)\/\D/.exec(text)?.[1];
+    // Digits alone after the slash are a prefix length.
+    const zone = /^([^/]+)\/\d*\D/.exec(text)?.[1];
     if (zone !== undefined && deployment.isAvailable("icSb"))
       requireKnownNames("zone", [zone], deployment.zones.keys());
     const byError = groupByKeys(listUnavailableDatabases(deployment), ({ reason }) => [

@@ -47,7 +47,7 @@ export const EXAMPLES: Readonly<Record<string, readonly [string, string]>> = {
   status: ["status --from http://127.0.0.1:9477", "status --zone az1 --watch"],
   sync: ["sync --dry-run", "sync --config /etc/ovn/ovn-ic.toml --zone az1"],
   topology: ["topology --zone az1", "topology --format html > topology.html"],
-  trace: ["trace az1/vm1 az2/vm2", "trace 10.0.1.2 10.0.2.2 --tcp 443"],
+  trace: ["trace az1/vm1 az2/vm2", "trace 10.0.1.2 az2/10.0.2.2 --tcp 443"],
   wait: ["wait --all --timeout 30", "wait --route 10.0.2.0/24@az1"],
   watch: ["watch --zone az1 --prefix 10.0.0.0/8", "watch --json"],
 };

@@ -36,8 +36,8 @@ export interface TraceEndpoint {
   readonly target?: NetworkTarget;
   /** Set if the address is behind a peer. */
   readonly peer?: Pick<PeerNetwork, "zone" | "ports" | "origin">;
-  /** The zone that the user has named, if it was not read. */
-  readonly unreadZone?: string | undefined;
+  /** The zone that the user has named, if no known port in it has the address. */
+  readonly namedZone?: string | undefined;
   /** Set if a VM port stands for any VM on its switch and chassis, so that its own filters do not apply. */
   readonly isAnyHost?: boolean;
   /** @internal Set if the ACLs for the ports of a network's hosts apply, at both ends of the trace. */
@@ -50,18 +50,16 @@ export interface TraceEndpoint {
  * Finds all endpoints that match `[ZONE/]NAME` or `[ZONE/]ADDRESS`. If no port has the address, the result is
  * an endpoint without a location. NAME can also be the Neutron name of a router or port.
  * `[ZONE/]ADDRESS%ROUTER` is any host with that address behind the router, in the notation of RFC 4007 §11.
- * `[ZONE/]ADDRESS%PORT` selects one of a VM port's addresses. `ZONE/ADDRESS` has no location if the zone was not read.
+ * `[ZONE/]ADDRESS%PORT` selects one of a VM port's addresses.
  */
 export function findTraceEndpoints(deployment: DeploymentState, text: string): TraceEndpoint[] {
   const zones = [...deployment.zones.values()];
   const found = zones.flatMap((zone) =>
     listLocalNames(zone.name, text).flatMap((name) => findEndpointsInZone(zone, name)),
   );
-  const unread = zones.find((zone) => !isLoaded(zone) && text.startsWith(`${zone.name}/`));
-  const address = parseAddress(unread === undefined ? text : text.slice(unread.name.length + 1));
-  return found.length > 0 || address === null
-    ? found
-    : [{ at: null, addresses: [address], unreadZone: unread?.name }];
+  const namedZone = zones.find(({ name }) => text.startsWith(`${name}/`))?.name;
+  const address = parseAddress(namedZone === undefined ? text : text.slice(namedZone.length + 1));
+  return found.length > 0 || address === null ? found : [{ at: null, addresses: [address], namedZone }];
 }
 
 function findEndpointsInZone(state: ZoneState, text: string): TraceEndpoint[] {

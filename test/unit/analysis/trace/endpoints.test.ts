@@ -2,7 +2,13 @@
 import { expect, test } from "vitest";
 import { findTraceEndpoints, listHostChassis } from "#analysis/trace/index";
 import { formatAddress } from "#core/net/prefix";
-import { addNb, addSb, addSwitchPorts, combine } from "#test/harness/analysis/fixture-mutations";
+import {
+  addLoadBalancers,
+  addNb,
+  addSb,
+  addSwitchPorts,
+  combine,
+} from "#test/harness/analysis/fixture-mutations";
 import type { Setup } from "./scenarios.ts";
 import { addGatewayPort, deploy, deployZone, setVm, testTraces, trace } from "./scenarios.ts";
 
@@ -27,6 +33,7 @@ test.each([
   ["ts1-az2", ["az2 lr2-ts1 169.254.100.2"]],
   ["169.254.100.2", ["az2 lr2-ts1 169.254.100.2"]],
   ["192.0.2.1", ["nowhere 192.0.2.1"]],
+  ["az2/192.0.2.1", ["nowhere 192.0.2.1"]],
 ])("%j matches %j", (text, expected) => {
   const found = findTraceEndpoints(deploy(NAMED), text).map(
     ({ at, addresses }) =>
@@ -35,12 +42,25 @@ test.each([
   expect(found).toEqual(expected);
 });
 
+const VIP = addLoadBalancers(2, "lr2", { vips: { "10.0.2.99": "10.0.2.10" } });
+
+test.each(["10.0.2.99", "10.0.2.77"])(
+  "az2/%s, which no port has, is traced like the address alone",
+  (address) => {
+    expect(trace([VIP], `vm1 az2/${address}`)).toEqual(trace([VIP], `vm1 ${address}`));
+  },
+);
+
 const PEER_HINT = "the names in a peer are not visible; use an IP address";
 
 test.each<[string, string, string, Setup, string[]?]>([
   ["vm1 gone", "not-found", 'unknown port or router "gone"', [], []],
   ["vm1 vm2", "not-found", 'unknown port or router "vm2"', ["az2 is a peer"], [PEER_HINT]],
   ["vm1 az2/gone", "not-found", 'unknown port or router "az2/gone"', []],
+  ["vm1 az9/10.0.2.10", "unknown-zone", 'unknown zone "az9"', []],
+  ["vm1 10.0.2.0/24", "not-found", "unknown port or router", []],
+  ["vm1 az1/10.0.2.10", "not-found", "go to zone az2", []],
+  ["vm1 az1/10.0.2.99", "not-found", "go to zone az2", [VIP]],
   ["vm1 az9/vm2", "unknown-zone", 'unknown zone "az9"', []],
   ["vm1 vm2", "unreachable", "cannot locate vm2: cannot read az2 (", ["az2 is unreadable"]],
   ["vm1 vm2", "failed-precondition", "vm2 has no IP address", [setVm(2, { addresses: ["unknown"] })]],

@@ -49,7 +49,7 @@ interface TraceCommandOptions extends DeploymentOptions {
 export function traceCommand(): Command {
   const command = new Command("trace")
     .argument("<SOURCE>", "Source port, router, IP address or ADDRESS%ROUTER, optionally prefixed with ZONE/")
-    .argument("<TARGET>", "Destination, in the same form as SOURCE")
+    .argument("<TARGET>", "Destination in the same form; an address can also be a VIP or a NAT address")
     .option("--tcp <PORT>", "Trace TCP to this port instead of ICMP echo", parsePort)
     .option("--udp <PORT>", "Trace UDP to this port instead of ICMP echo", parsePort)
     .option("-4, --ipv4", "Trace only IPv4 (default: each family that both ends have)")
@@ -128,7 +128,7 @@ function needEndpoints(source: string, target: string): Need {
     // A tenant that is not interconnected may have either address.
     widen(deployment) {
       if (!isNamed && !isLocated(deployment, source)) return EVERYTHING;
-      const isKnown = isLocated(deployment, target) || isOnRouterNetwork(deployment, target);
+      const isKnown = isLocated(deployment, target) || isOnRouterNetwork(deployment, network.address);
       return isKnown ? null : needInterconnection({ ...others, network });
     },
   };
