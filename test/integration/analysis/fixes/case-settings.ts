@@ -7,7 +7,7 @@ import { BYSTANDER, BYSTANDER_PATHS } from "./bystander.ts";
 /** The checks that suggest no command that a test can run as it is, by reason. */
 export const CHECKS_WITHOUT_RUNNABLE_FIX: Readonly<Record<string, string>> = {
   "suggests no change": `
-    IC0207 IC0214 IC0220 IC0303 IC0305 IC0608 IC0609 IC0611 IC0615 IC0621 IC0622 IC0624 IC0634 IC0641 IC0802
+    IC0207 IC0214 IC0220 IC0303 IC0305 IC0608 IC0609 IC0611 IC0615 IC0621 IC0622 IC0624 IC0634 IC0641
     IC0803 IC0807 IC0902 IC0903 IC0906 IC0908 IC0912 IC0914 IC0222 IC0421 IC0424 IC0425 IC0426 IC0657 IC0660`,
   "the change needs the operator's intent, so the commands only show the row and its effect": `
     IC0106 IC0307 IC0501 IC0503 IC0504 IC0505 IC0507 IC0508 IC0511 IC0606 IC0607 IC0610 IC0614 IC0616 IC0617 IC0618
@@ -20,6 +20,7 @@ export const CHECKS_WITHOUT_RUNNABLE_FIX: Readonly<Record<string, string>> = {
   "the finding needs a server with an older schema": "IC0901 IC0911",
   "the fix needs a release after 23.03; oracle/analysis/trace/translation.test.ts sends packets with it":
     "IC0306",
+  "the commands are those of IC0801, and the finding needs about 1,000 switches": "IC0802",
   "the case suggests only a command that shows settings": "IC0650",
   "the finding needs a baseline, and the mutation tests run the undo commands": "IC0655 IC0659",
   "the manifest must change, and the only suggestion is a trace": "IC0651 IC0652 IC0653 IC0654 IC0661",

@@ -1,3 +1,4 @@
+import { suggestKeyLimitFixes } from "#analysis/doctor/facts/keys/key-limit";
 import { countUsedKeys, getMaxDatapathKeys } from "#analysis/doctor/facts/keys/tunnel-keys";
 import { defineCheck } from "#analysis/doctor/model/check";
 import { createLagId } from "#core/model/diagnostics/faults";
@@ -30,7 +31,7 @@ export const datapathKeysExhausted = defineCheck({
       text: `zone ${name} uses ${used} of ${keys} datapath tunnel keys${without}`,
       rows: [nbGlobalRef(view)],
       faults: without === "" ? [] : [createLagId(name, "northd")],
-      fix: [],
+      fix: suggestKeyLimitFixes(name, view),
     };
   },
 });

@@ -1,11 +1,9 @@
 import { describeFutureKeyLimit, findUnneededVxlanKeys } from "#analysis/compatibility/compatibility-table";
+import { suggestKeyLimitFixes } from "#analysis/doctor/facts/keys/key-limit";
 import { countUsedKeys, getMaxDatapathKeys } from "#analysis/doctor/facts/keys/tunnel-keys";
 import { defineCheck } from "#analysis/doctor/model/check";
-import { recomputeNorthdFix } from "#analysis/fixes/fixes";
 import { VXLAN_MODE_KEY } from "#core/schema/keys/index";
 import { HIGH_KEY_USAGE } from "#core/sync/reconcilers/index";
-
-const VXLAN_DATAPATH_KEY_LIMIT = 4096;
 
 export const datapathKeysLimited = defineCheck({
   code: "IC0801",
@@ -23,9 +21,8 @@ export const datapathKeysLimited = defineCheck({
       return;
     }
     const keys = getMaxDatapathKeys(view);
-    if (keys === null || keys >= VXLAN_DATAPATH_KEY_LIMIT) return;
-    // A lower limit on tunnel keys is expected if the zone uses VXLAN between its own chassis.
-    if ([...view.sb.Encap].some(({ type }) => type === "vxlan")) return;
+    const fixes = suggestKeyLimitFixes(name, view);
+    if (keys === null || fixes.length === 0) return;
     const used = countUsedKeys(view, keys);
     yield {
       zone: name,
@@ -38,7 +35,7 @@ export const datapathKeysLimited = defineCheck({
       rows,
       key: [],
       verboseOnly: used < keys * HIGH_KEY_USAGE,
-      fix: used < keys ? fix : [...fix, recomputeNorthdFix(name)],
+      fix: fixes,
     };
   },
 });
