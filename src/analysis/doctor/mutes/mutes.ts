@@ -21,6 +21,8 @@ export interface MuteState {
   readonly mute: Mute;
   /** The number of hidden findings that still occur. */
   readonly findings: number;
+  /** Set if the check was skipped anywhere, or the report is incomplete. Further findings may then still occur. */
+  readonly skipped?: true;
 }
 
 /** A state with its findings, from a direct read or from the monitor. */
@@ -38,7 +40,9 @@ export function omitExpiredMutes(mutes: readonly Mute[], now: Date): Mute[] {
 }
 
 /** Removes muted findings from a report and returns the state of each mute rule that has not expired. */
-export function applyMutes<Report extends Pick<DoctorReport, "findings">>(
+export function applyMutes<
+  Report extends Pick<DoctorReport, "findings"> & Partial<Pick<DoctorReport, "skipped">>,
+>(
   diagnosis: Report,
   mutes: readonly Mute[],
   now: Date,
@@ -49,9 +53,16 @@ export function applyMutes<Report extends Pick<DoctorReport, "findings">>(
     return { mute, ids: hasCause ? mute.ids.filter((id) => codeById.has(id)) : [] };
   });
   const hidden = new Set(current.flatMap(({ ids }) => ids));
+  // An unreadable zone also hides the findings of the checks that compare zones, although those checks run.
+  const isSkipped = ({ code }: Mute) =>
+    diagnosis.skipped?.some(({ failed, checks }) => failed || checks.some((own) => own === code));
   return {
     diagnosis: { ...diagnosis, findings: diagnosis.findings.filter(({ id }) => !hidden.has(id)) },
-    mutes: current.map(({ mute, ids }) => ({ mute, findings: ids.length })),
+    mutes: current.map(({ mute, ids }) => ({
+      mute,
+      findings: ids.length,
+      ...(isSkipped(mute) && { skipped: true as const }),
+    })),
     mutedCount: hidden.size,
   };
 }

@@ -140,7 +140,12 @@ function formatWithLayout(
     ]),
     ...formatSections(diagnosis.findings, layout, palette, options.ctlTargets),
     formatCheckSummary(diagnosis, verbose, maxItems, palette),
-    wrapLines(shortenLines(mutes.map(formatMute), { verbose, maxItems, noun: "mutes" })),
+    wrapLines(
+      shortenLines(
+        mutes.map((mute) => formatMute(mute, hasSelection(selection))),
+        { verbose, maxItems, noun: "mutes" },
+      ),
+    ),
     [
       wrapLines([
         ...describeLossCounts(diagnosis.losses),
@@ -313,13 +318,15 @@ function formatSkippedChecks({ zone, reason, checks }: SkippedChecks, total: num
   return toPrintable(`${codes}${zone === null ? "" : ` in ${zone}`}: ${reason}`);
 }
 
-function formatMute({ mute, findings }: MuteState): string {
+/** @param isSelection whether only some routing domains were checked */
+function formatMute({ mute, findings, skipped }: MuteState, isSelection: boolean): string {
   const { code, row, until } = mute;
   const isIdentity = row !== null && findIdentityCode(row) === code;
   const name = toPrintable(row === null ? code : isIdentity ? row : `${code} for ${row}`);
   const target = row === null ? code : isIdentity ? row : `${code}=${row}`;
   const suggest = (verb: string) => shellQuote(suggestArgv("doctor", verb, target));
   if (findings === 0 && isLossCode(code)) return `${name} is muted for --baseline and the monitor.`;
+  if (findings === 0 && (skipped || isSelection)) return `${name} is muted, and was not fully checked.`;
   if (findings === 0) return `${name} is muted but no longer occurs. Remove the mute: ${suggest("unmute")}`;
   return `${name}: ${formatCountedNoun(findings, "finding")} muted${until === null ? "" : ` until ${toPrintable(until)}`}.`;
 }

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import type { DoctorFinding } from "#analysis/doctor/index";
+import { applyMutes } from "#analysis/doctor/index";
 import { diagnoseDeployment } from "#analysis/status/diagnose-deployment";
 import { computeStatus, deriveStatus } from "#analysis/status/status";
 import { formatDiagnosis } from "#commands/icctl/subcommands/doctor/format";
@@ -159,4 +160,18 @@ test("with two errors, the next step is the one that breaks paths", () => {
   };
   const output = format([FINDING, { ...FINDING, id: "2", code: "IC0620", paths }]);
   expect(output).toMatch(/^Next: ovn-icctl doctor --explain IC0620$/m);
+});
+
+test.each([
+  ["ran", true, [], {}],
+  ["ran, and another one was skipped", true, [{ failed: false, checks: ["IC0403" as const] }], {}],
+  ["was skipped", false, [{ failed: false, checks: ["IC0904" as const] }], {}],
+  ["ran without a zone", false, [{ failed: true, checks: ["IC0403" as const] }], {}],
+  ["ran on one switch", false, [], { switch: ["ts1"] }],
+])("if a muted check %s, the advice to remove the mute is %s", (_, isAdvised, groups, selection) => {
+  const skipped = groups.map((group) => ({ zone: null, reason: "a reason", ...group }));
+  const report = { findings: [], checks: ["IC0904" as const], skipped, peers: [], paths: null };
+  const { mutes } = applyMutes(report, [{ code: "IC0904", row: null, until: null, ids: ["1"] }], new Date());
+  const text = formatDiagnosis(report, { status: HEALTHY, mutes, selection }, PLAIN_PALETTE);
+  expect(text.includes("unmute")).toBe(isAdvised);
 });
