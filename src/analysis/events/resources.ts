@@ -9,10 +9,12 @@ import {
   findRoutersByStaticRoute,
   isAggregateRoute,
   isLearnedRoute,
+  listDeclaredSubnets,
   SCHEMAS,
   ZONE_OWNED_TABLES,
 } from "#core/model/index";
 import { OWNER_COLUMN } from "#core/model/rbac/index";
+import { formatPrefix } from "#core/net/prefix";
 import { findPortByAddress } from "#deployment/domains/peer-networks";
 import type { RouterMember } from "#deployment/domains/routing-domains";
 import { listMemberTenantPorts } from "#deployment/domains/tenant-domains";
@@ -58,6 +60,7 @@ export type ResourceKindName =
   | ToWords<Exclude<ZoneOwnedTable, "Port_Binding" | "Route">>
   | "option"
   | "router option"
+  | "port option"
   | "learned route"
   | "database"
   | "finding";
@@ -270,9 +273,22 @@ export const RESOURCE_KINDS: readonly ResourceKind[] = [
   defineKind("router option", "nb", "Logical_Router", ({ name: router, options }) =>
     toOptionResources(options, `${router} `).map((resource) => ({ ...resource, router })),
   ),
+  // Route options apply only to transit ports. Selecting by name keeps the result independent of other rows.
+  defineKind("port option", "nb", "Logical_Router_Port", ({ _uuid, name, options }, deployment, zone) => {
+    const routeOptions = new Map([...options].filter(([key]) => key.startsWith("ic-route-")));
+    const router = deployment.loadedZones.get(zone)?.view.nbIndexes.routerByPort.get(_uuid)?.name;
+    return toOptionResources(routeOptions, `${name} `).map((resource) => ({
+      ...resource,
+      ...(router !== undefined && { router }),
+    }));
+  }),
   defineKind("zone", "icSb", "Availability_Zone", toNamedResource),
-  defineKind("transit switch", "icNb", "Transit_Switch", ({ name }) => [
-    { name, value: "", transitSwitch: name },
+  defineKind("transit switch", "icNb", "Transit_Switch", (row) => [
+    {
+      name: row.name,
+      value: listDeclaredSubnets(row).map(formatPrefix).sort().join(", "),
+      transitSwitch: row.name,
+    },
   ]),
   defineKind("transit router", "icNb", "Transit_Router", toNamedResource),
   ...ZONE_OWNED_KINDS,

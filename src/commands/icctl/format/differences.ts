@@ -25,6 +25,7 @@ const CHANGE_LABELS: Readonly<Partial<Record<ResourceKindName, ChangeLabels>>> =
   "advertised route": { singular: "route", added: "advertised", removed: "withdrawn" },
   option: { singular: "option", added: "set", removed: "unset" },
   "router option": { singular: "option", added: "set", removed: "unset" },
+  "port option": { singular: "option", added: "set", removed: "unset" },
   database: { singular: "database", added: "available again", removed: "unavailable" },
   finding: { singular: "finding", added: "reported", removed: "no longer reported" },
 };
@@ -56,7 +57,7 @@ export function getChangeStyle(
 /** Formats a resource's name with its old and new value. */
 export function formatChangedResource({ name, old, new: now }: ChangedResource, predicate = ""): string {
   let value = "";
-  if (old !== undefined && now !== undefined) value = `: ${old} -> ${now}`;
+  if (old !== undefined && now !== undefined) value = `: ${old || "none"} -> ${now || "none"}`;
   else if (old || now) value = ` (${old || now})`;
   return toPrintable(`${normalizeRouteName(name)}${value}${predicate === "" ? "" : ` ${predicate}`}`);
 }

@@ -1,6 +1,7 @@
 import { expect, it } from "vitest";
 import { compareDeployments } from "#analysis/events/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
+import { buildDeployment, setRouterPort } from "#test/harness/analysis/fixture-mutations";
 import {
   buildDeploymentDumps,
   buildDump,
@@ -89,4 +90,23 @@ it("detects a change in either of two routers with the same name", () => {
   const resource = { name: "lr ic-route-learn-min-plen", router: "lr", old: "8", new: "24" };
   expect(changed(having("24", "8"))).toEqual([resource]);
   expect(changed(having("8", "24"))).toEqual([resource]);
+});
+
+it("reports a changed filter of a transit port and a changed subnet", () => {
+  const build = (filter: string, subnet: string) =>
+    buildDeployment(
+      setRouterPort(1, "lr1-ts1", { options: { "ic-route-filter-adv": filter, other: filter } }),
+      (fixture) => fixture.set("ic.nb", "Transit_Switch", "ts1", { other_config: { subnet } }),
+    );
+  const [before, now] = [build("10.0.0.0/8", "169.254.100.0/24"), build("10.0.0.0/9", "169.254.0.0/16")];
+  expect(compareDeployments(before, now).differences).toMatchObject([
+    {
+      kind: "port option",
+      zone: "az1",
+      resources: [
+        { name: "lr1-ts1 ic-route-filter-adv", router: "lr1", old: "10.0.0.0/8", new: "10.0.0.0/9" },
+      ],
+    },
+    { kind: "transit switch", resources: [{ name: "ts1", old: "169.254.100.0/24", new: "169.254.0.0/16" }] },
+  ]);
 });
