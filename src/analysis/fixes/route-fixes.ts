@@ -104,6 +104,12 @@ export const ROUTE_REJECTIONS: Readonly<Record<RouteReason, RejectionHandling>> 
 
   "transit-switch-missing": { verdict: "broken", fix: null },
   "port-withdrawn": { verdict: "broken", fix: null },
+  "port-name-taken": { verdict: "broken", fix: null },
+  "port-not-released": { verdict: "broken", fix: null },
+  "port-type-not-exchanged": { verdict: "broken", fix: null },
+  "no-free-tunnel-key": { verdict: "broken", fix: null },
+  "no-router-port": { verdict: "broken", fix: null },
+  "duplicate-transit-marker": { verdict: "broken", fix: null },
   "router-disabled": { verdict: "broken", fix: enableRow },
   "transit-port-disabled": { verdict: "broken", fix: enableRow },
   "transit-port-without-gateway": { verdict: "broken", fix: null },

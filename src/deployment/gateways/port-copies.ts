@@ -4,7 +4,12 @@
  */
 
 import type { Fault, FaultId, FaultKind } from "#core/model/diagnostics/faults";
-import { createLagId, createMissingGatewayId, getFaultId } from "#core/model/diagnostics/faults";
+import {
+  createFaultId,
+  createLagId,
+  createMissingGatewayId,
+  getFaultId,
+} from "#core/model/diagnostics/faults";
 import { findBoundChassis, findRedirectChassis, isIcGateway } from "#core/model/gateways/chassis";
 import type { RowRef, ZoneView } from "#core/model/index";
 import { findTransitSwitchOfPort, icPortRef, memoizePerPass } from "#core/model/index";
@@ -16,6 +21,7 @@ import { formatAddress } from "#core/net/prefix";
 import { TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
 import type { LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import type { Chassis } from "#core/schema/sb";
+import { findRegistrationObstacle } from "#core/sync/reconcilers/index";
 import { listPortFaults } from "../ports/port-faults.ts";
 import { findReceivingChassis } from "../ports/receiving-chassis.ts";
 import { findConnectedRouterPort } from "../ports/resolved-ports.ts";
@@ -37,7 +43,7 @@ export function listUnpublishedChanges(owner: FaultZone, name: string): PortFaul
   if (actual === null) return [];
   const binding = view.icSbIndexes.portByName.get(name);
   const published = binding !== undefined && view.isOwnRow(binding) ? readIcLocation(view, name) : null;
-  if (published === null) return [createMissingCopyFault(owner, name, "not registered in IC-SB")];
+  if (published === null) return [createUnregisteredFault(owner, name)];
   const declared = view.icNbIndexes.transitSwitchPortByName.get(name);
   // The controller publishes the declared chassis, even after the router port has moved.
   if (declared?.chassis === published.gateway && declared.chassis !== actual.gateway) {
@@ -104,6 +110,19 @@ function attributeToGateway(
     ...fault,
     causedBy: [createMissingGatewayId(gateway), createLagId(zone)],
   }));
+}
+
+function createUnregisteredFault(owner: FaultZone, name: string): PortFault {
+  const obstacle = findRegistrationObstacle(owner.view, name);
+  const detail = obstacle === null ? "" : ` (${obstacle.reason})`;
+  const fault = createMissingCopyFault(owner, name, `not registered in IC-SB${detail}`);
+  return { ...fault, causedBy: [...listObstacleIds(owner, name), ...(fault.causedBy ?? [])] };
+}
+
+/** Lists the fault for which a zone's controller refuses a port, if there is one. */
+function listObstacleIds({ name: zone, view }: FaultZone, port: string): FaultId[] {
+  const obstacle = findRegistrationObstacle(view, port);
+  return obstacle === null ? [] : [createFaultId(obstacle.reason, zone, obstacle.decidedBy.uuid)];
 }
 
 function createMissingCopyFault({ name: zone, view }: FaultZone, name: string, reason: string): PortFault {
@@ -247,6 +266,10 @@ export function listMissingPortCauses(
     if (ports.length === 0 && !routes.some((route) => route.availability_zone === row?._uuid)) return [];
     return [
       ...ports.flatMap((port) => listPortFaults(deployment, { name, view }, port).map(getFaultId)),
+      // The sender's own port can have the name of the missing one.
+      ...ports.flatMap((port) =>
+        [{ name, view }, sender].flatMap((zone) => listObstacleIds(zone, port.name)),
+      ),
       createLagId(name),
     ];
   });

@@ -13,9 +13,10 @@ import {
   switchRef,
 } from "#core/model/index";
 import { isPortInEveryZone } from "#core/model/transit/transit-ports";
-import { TRANSIT_SWITCH_KEY, WITHDRAWN_KEY } from "#core/schema/keys/index";
+import { TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import type { RouteRejection } from "#core/sync/reconcilers/index";
+import { findRegistrationObstacle } from "#core/sync/reconcilers/index";
 
 export interface TransitLink {
   /** null if the router is not attached to any transit switch. */
@@ -56,13 +57,14 @@ function checkTransitLink(
   if (!view.icNbIndexes.transitSwitchByName.has(transitSwitch))
     return { reason: "transit-switch-missing", decidedBy: switchRef(ls) };
   if (listTransitPorts(view, router, transitSwitch).length > 0) return null;
-  if (WITHDRAWN_KEY.has(port)) return { reason: "port-withdrawn", decidedBy: switchPortRef(port) };
+  const obstacle = findRegistrationObstacle(view, port.name);
+  if (obstacle !== null) {
+    const { reason, decidedBy } = obstacle;
+    // The output of `route explain` has its own name for this reason.
+    return { reason: reason === "no-southbound-port-binding" ? "port-not-in-southbound" : reason, decidedBy };
+  }
   const binding = view.icSbIndexes.portByName.get(port.name);
-  if (binding !== undefined) return { reason: "port-without-router", decidedBy: icPortRef(binding) };
-  // The controller registers a port only after ovn-northd has created its SB Port_Binding.
-  const isBound = view.sbIndexes.portByName.has(port.name);
-  return {
-    reason: isBound ? "port-not-registered" : "port-not-in-southbound",
-    decidedBy: switchPortRef(port),
-  };
+  return binding !== undefined && view.isOwnRow(binding) && binding.transit_switch === transitSwitch
+    ? { reason: "port-without-router", decidedBy: icPortRef(binding) }
+    : { reason: "port-not-registered", decidedBy: switchPortRef(port) };
 }

@@ -6,7 +6,6 @@ const ROUTE_REASONS = {
   "port-without-router": "The transit switch port is not connected to a router.",
   "port-not-in-southbound": "ovn-northd has not created the port's SB Port_Binding yet.",
   "port-not-registered": "The zone's controller has not registered the port in IC-SB yet.",
-  "port-withdrawn": "The port belongs to a deleted transit switch whose name was reused.",
 
   // Routes, both directions
   "router-disabled": "The router is disabled.",
@@ -67,10 +66,32 @@ const ROUTE_REASONS = {
   "nexthop-zone-mismatch": "The next hop is not an address of the advertising zone on the transit switch.",
 } as const;
 
-/** The reason why a route is not advertised, not learned or not used. */
-export type RouteReason = keyof typeof ROUTE_REASONS;
+/** The reasons for which a controller does not register a port in IC-SB. */
+const REGISTRATION_REASONS = {
+  "port-withdrawn": "The port belongs to a deleted transit switch whose name was reused.",
+  "port-name-taken": "The port name is already in use.",
+  "port-not-released": "The port moved to this zone, but its former zone still owns the IC-SB row.",
+  "no-free-tunnel-key": "All tunnel keys are in use.",
+  "duplicate-transit-marker": "Two logical switches or routers represent the same transit switch or router.",
+  "no-router-port": "The transit switch port has no router-port option.",
+  "no-southbound-port-binding": "ovn-northd has not created an SB Port_Binding for the router port.",
+  "port-type-not-exchanged": "The transit switch port has a type other than router or switch.",
+} as const;
 
-export function isRouteReason(reason: string): reason is RouteReason {
+/** The reason why a controller does not register a port in IC-SB. */
+export type RegistrationReason = keyof typeof REGISTRATION_REASONS;
+
+/** Checks whether a reason can keep a port out of IC-SB. */
+export function isRegistrationReason(reason: string): reason is RegistrationReason {
+  return Object.hasOwn(REGISTRATION_REASONS, reason);
+}
+
+/** The reason why a route is not advertised, not learned or not used. An unregistered port exchanges no routes. */
+export type RouteReason =
+  keyof typeof ROUTE_REASONS | Exclude<RegistrationReason, "no-southbound-port-binding">;
+
+/** Checks whether a reason is about a route itself, and not about the registration of its port. */
+export function isRouteReason(reason: string): reason is keyof typeof ROUTE_REASONS {
   return Object.hasOwn(ROUTE_REASONS, reason);
 }
 
@@ -97,7 +118,6 @@ export const REASON_CODES = {
   "row-reassigned": "Another client reassigned a row of this zone to another zone.",
   "row-misowned": "A zone has written an IC-SB row that refers to a row of another zone.",
   "rbac-name-mismatch": "The zone's name differs between NB, IC-SB and the controller's certificate.",
-  "port-not-released": "The port moved to this zone, but its former zone still owns the IC-SB row.",
   "gateway-name-taken": "Another zone has a gateway of the same name.",
   "chassis-reserved": "The remote gateway's name or tunnel address is reserved for a local chassis.",
   "no-encap": "A chassis or a gateway has no encapsulation.",
@@ -109,16 +129,11 @@ export const REASON_CODES = {
   "schema-violation": "A value violates the server's schema.",
 
   // Switches, routers and ports
-  "duplicate-transit-marker": "Two logical switches or routers represent the same transit switch or router.",
-  "no-free-tunnel-key": "All tunnel keys are in use.",
-  "port-name-taken": "The port name is already in use.",
   "port-address-invalid": "The remote port has an invalid address.",
   "port-address-taken": "The remote port has the same address as another port.",
   "too-many-ports": "The remote zone exceeds this zone's port limit.",
   "no-port-binding": "The port has no usable SB Port_Binding.",
-  "no-router-port": "The transit switch port has no router-port option.",
   "router-port-missing": "The router port in options:router-port does not exist.",
-  "no-southbound-port-binding": "ovn-northd has not created an SB Port_Binding for the router port.",
   "no-gateway-chassis": "The router port has no gateway chassis.",
   "gateway-router": "The router is a gateway router, so its ports cannot have gateway chassis.",
   "gateway-not-bound": "No gateway chassis has claimed the router port.",
@@ -126,6 +141,7 @@ export const REASON_CODES = {
   "gateway-unknown": "The remote port's gateway has no chassis in this zone's SB.",
   "gateway-zone-mismatch": "The remote port's gateway belongs to a different zone than the port.",
 
+  ...REGISTRATION_REASONS,
   ...ROUTE_REASONS,
 
   // Options

@@ -13,6 +13,7 @@ export {
   UNNAMED_ZONE_REASON,
 } from "./availability-zone/former-zone.ts";
 export { listPortsAwaitingKey } from "./ports/flow-refresh.ts";
+export { findRegistrationObstacle } from "./ports/registration-obstacles.ts";
 export { CONTROLLER_RULES, RECONCILERS, ROUTE_RECONCILERS } from "./registry.ts";
 export { advertisedRouteReconciler, listAdvertisablePrefixes } from "./routes/advertised-routes.ts";
 export type { HeldRoute } from "./routes/held-routes.ts";

@@ -4,18 +4,14 @@
  */
 
 import { findRedirectBinding } from "#core/model/gateways/chassis";
-import type { ChangeBatchContext, ReasonCode, RowChange, RowRef, ZoneView } from "#core/model/index";
+import type { ChangeBatchContext, RowChange, ZoneView } from "#core/model/index";
 import {
   findContendedTransitSwitch,
-  findLocalRouterIds,
   findTransitSwitchOfPort,
-  icPortRef,
   isColumnChanged,
-  isIcNbManagedPort,
   isOptionChanged,
   listTransitSwitchPorts,
   oldAndNewRows,
-  switchPortRef,
   symmetricDifference,
 } from "#core/model/index";
 import { hostKeys } from "#core/net/port-addresses";
@@ -27,16 +23,13 @@ import {
   ROUTER_PORT_OPTION,
   STRICT_OPTION,
   TRANSIT_SWITCH_KEY,
-  TRANSIT_SWITCH_PORT_OPTION,
   TUNNEL_KEY_OPTION,
-  WITHDRAWN_KEY,
 } from "#core/schema/keys/index";
 import type { LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import type { PortBinding } from "#core/schema/sb";
 import type { ControllerView } from "#core/sync/plan/controller-view";
 import type { DesiredRow, Plan, Reconciler } from "#core/sync/plan/index";
 import { ALL_KEYS, reconcileRows, updateRow } from "#core/sync/plan/index";
-import { prefixWithZone, reportReclaimedRow } from "../shared/diagnostics.ts";
 import { createKeyListMapper } from "../shared/quota.ts";
 import {
   findPeerRouterId,
@@ -46,17 +39,15 @@ import {
   stripRedirectPrefix,
 } from "./gateway-failover.ts";
 import { listReplaceablePorts } from "./held-ports.ts";
+import type { AdmittedPort } from "./port-admission.ts";
+import { admitPort } from "./port-admission.ts";
 import { namesReservedBy, PORT_QUOTA } from "./port-guards.ts";
-import { reportPortMisconfiguration } from "./port-misconfiguration.ts";
 import {
   findRemotePortsByAddress,
   findRemotePortsSharingAddress,
   mayAffectAddresses,
 } from "./remote-port-addresses.ts";
-import { planRemotePort, warnPortNameTaken } from "./remote-ports.ts";
 import { getPortIndexes, PORT_CONDITIONS, PORT_ENCAPS_FEATURE } from "./tables.ts";
-
-const LOCAL_PORT_TYPES = new Set(["router", "switch"]);
 
 export const portBindingReconciler: Reconciler = {
   name: "port-bindings",
@@ -174,37 +165,8 @@ export const portBindingReconciler: Reconciler = {
       yield* listLocalPortNames(view, String(name));
   },
   plan(name, view, plan) {
-    if (view.zone === null) return;
-    if (view.pendingPorts.has(name)) return plan.waitForRows();
-    const port = view.nbIndexes.switchPortByName.get(name);
-    const binding = view.icSbIndexes.portByName.get(name);
-    if (isIcNbManagedPort(view, name, binding)) {
-      // Another zone can change the type of an imported port. The switch port must not remain, because it would
-      // no longer be subject to the guards.
-      if (
-        port !== undefined &&
-        !TRANSIT_SWITCH_PORT_OPTION.has(port) &&
-        !view.icNbIndexes.transitSwitchPortByName.has(name)
-      )
-        planRemotePort(view, plan, { port, transitSwitch: undefined }, undefined);
-      return;
-    }
-    if (TRANSIT_SWITCH_PORT_OPTION.has(port)) {
-      // The port was deleted from IC-NB. Delete only the IC-SB binding here, because the transit-switch-ports
-      // reconciler deletes the NB switch port.
-      if (binding?.availability_zone === view.zone)
-        deleteBinding(plan, binding, `port-bindings: no IC-NB Transit_Switch_Port ${name}`);
-      return;
-    }
-    const transitSwitch = port && findTransitSwitchOfPort(view, port);
-    if (port !== undefined && transitSwitch !== undefined && LOCAL_PORT_TYPES.has(port.type)) {
-      planLocalPort(view, plan, port, transitSwitch, binding);
-      return;
-    }
-    const foreign = binding !== undefined && binding.availability_zone !== view.zone;
-    if (!foreign)
-      deleteBinding(plan, binding, `port-bindings: no local port ${name} on ${binding?.transit_switch}`);
-    planRemotePort(view, plan, { port, transitSwitch }, foreign ? binding : undefined);
+    const admitted = admitPort(view, plan, name);
+    if (admitted !== null) registerLocalPort(view, plan, admitted);
   },
 };
 
@@ -294,56 +256,8 @@ function keysForTransitSwitch(view: ZoneView, transitSwitch: string): string[] {
   return [...listLocalPortNames(view, transitSwitch), ...bindings];
 }
 
-function planLocalPort(
-  view: ControllerView,
-  plan: Plan,
-  port: LogicalSwitchPort,
-  transitSwitch: string,
-  binding: IcPortBinding | undefined,
-): void {
-  if (binding !== undefined && !view.isOwnRow(binding)) {
-    // The port is registered under this zone's former name. The availability zone reconciler reports that
-    // problem.
-    if (findLocalRouterIds(view, binding).length > 0) return;
-    warnPortNameTaken(
-      plan,
-      switchPortRef(port),
-      `port ${port.name} exists in this zone and in another zone: rename one of them`,
-    );
-    return;
-  }
-  if (binding !== undefined && view.isReassigned(binding)) {
-    reportReclaimedRow(
-      view,
-      plan,
-      icPortRef(binding),
-      binding,
-      `the port is on ${transitSwitch} in this zone`,
-    );
-  }
-  if (WITHDRAWN_KEY.has(port)) {
-    const text = `port ${port.name} is withdrawn, because it belongs to a deleted transit switch with the name ${transitSwitch}`;
-    plan.finding?.(prefixWithZone(view, { reason: "port-withdrawn", text, subject: switchPortRef(port) }));
-    const why = `port-bindings: ${text}`;
-    deleteBinding(plan, binding, why);
-    // IC-SB may give the tunnel key to another port, and ovn-northd honors only one request for a key.
-    const mapKeys = { options: { [TUNNEL_KEY_OPTION.name]: null } };
-    updateRow(view, plan, "nb", "Logical_Switch_Port", port, { columns: {}, mapKeys, why });
-    return;
-  }
-  const southbound = view.sbIndexes.portByName.get(port.name);
-  reportPortMisconfiguration(view, plan, port, southbound);
-  const unusable = checkSbBinding(view, port, southbound);
-  if (southbound === undefined || unusable !== null) {
-    plan.explain?.({
-      reason: unusable ?? "no-port-binding",
-      text: `port ${port.name} is not registered in IC-SB`,
-      subject: switchPortRef(port),
-    });
-    deleteBinding(plan, binding, `port-bindings: ${port.name}: ${unusable}`);
-    return;
-  }
-  const keptBinding = binding?.transit_switch === transitSwitch ? binding : undefined;
+function registerLocalPort(view: ControllerView, plan: Plan, admitted: AdmittedPort): void {
+  const { port, transitSwitch, southbound, binding, newKey } = admitted;
   const columns = buildLocalColumns(view, port, southbound, transitSwitch);
   const why = `port-bindings: Logical_Switch_Port ${port.name} on ${transitSwitch}`;
   const routerId = findPeerRouterId(view, southbound);
@@ -355,36 +269,18 @@ function planLocalPort(
   };
   // Inserting a port does not need a `requireAbsent` assertion. Unlike datapaths, ports have unique indexes
   // in every schema version, so the server rejects duplicates.
-  const key =
-    keptBinding === undefined
-      ? plan.tunnelKeys.allocatePortKey(transitSwitch, port.name, port.options)
-      : null;
-  if (keptBinding === undefined && key === null) {
-    warnNoKey(plan, switchPortRef(port), transitSwitch);
-    return;
-  }
   reconcileRows(view, plan, {
     database: "icSb",
     table: "Port_Binding",
     existing: binding === undefined ? [] : [binding],
     matchKeys: (row) => [row.transit_switch],
-    desired: [{ ...desired, initial: () => (key === null ? {} : { tunnel_key: key }) }],
+    desired: [{ ...desired, initial: () => (newKey === null ? {} : { tunnel_key: newKey }) }],
     deletionReason: (row) => `port-bindings: ${port.name} is no longer on ${row.transit_switch}`,
   });
-  if (keptBinding !== undefined) {
-    const mapKeys = { options: { [TUNNEL_KEY_OPTION.name]: String(keptBinding.tunnel_key) } };
+  if (binding !== undefined && newKey === null) {
+    const mapKeys = { options: { [TUNNEL_KEY_OPTION.name]: String(binding.tunnel_key) } };
     updateRow(view, plan, "nb", "Logical_Switch_Port", port, { columns: {}, mapKeys, why });
   }
-}
-
-function checkSbBinding(
-  view: ZoneView,
-  port: LogicalSwitchPort,
-  southbound: PortBinding | undefined,
-): ReasonCode | null {
-  if (southbound === undefined) return "no-southbound-port-binding";
-  const needsRouterPort = port.type === "router" && !view.has("icSb", "Port_Binding", "type");
-  return needsRouterPort && !ROUTER_PORT_OPTION.has(port) ? "no-router-port" : null;
 }
 
 function buildLocalColumns(
@@ -408,16 +304,4 @@ function buildLocalColumns(
     type: "transit-switch-port",
     nb_ic_uuid: view.icNbIndexes.transitSwitchByName.get(transitSwitch)?._uuid ?? null,
   } as const;
-}
-
-function deleteBinding(plan: Plan, binding: IcPortBinding | undefined, why: string): void {
-  if (binding !== undefined) plan.delete("icSb", "Port_Binding", binding, { why });
-}
-
-function warnNoKey(plan: Plan, subject: RowRef, transitSwitch: string): void {
-  plan.warn({
-    reason: "no-free-tunnel-key",
-    text: `port ${subject.name}: no free tunnel key on ${transitSwitch}`,
-    subject,
-  });
 }
