@@ -83,8 +83,9 @@ test.each<[string[], FixtureMutation]>([
 
 test("a port has a tag only if tags define tenants on its switch", () => {
   const getTag = (options: object) =>
-    compareTo(setPortOptions(options), setInIcSb("Port_Binding", "ts1-az1", { gateway: "" }))[0]?.resources[0]
-      ?.tag;
+    compareTo(setPortOptions(options), setInIcSb("Port_Binding", "ts1-az1", { gateway: "" })).find(
+      ({ kind }) => kind === "port",
+    )?.resources[0]?.tag;
   expect(getTag({ "ic-route-tag": "red", "ic-route-learn-tag-rules": "allow:red" })).toBe("red");
   expect(getTag({ "ic-route-tag": "red" })).toBeUndefined();
 });

@@ -87,8 +87,9 @@ test.each([
 ])(
   "if a third port has %s, a missing reply from a zone or a peer leaves the tunnel %s",
   (_, state, mutate) => {
-    const deployment = build([NO_REPLY, mutate]);
-    const { dumps } = deployment;
+    const fixture = createDeploymentWithVms();
+    const deployment = build([NO_REPLY, mutate], fixture);
+    const { dumps } = fixture;
     const withPeer = new DeploymentState({ ...dumps, zones: dumps.zones.slice(0, 1) });
     expect([deployment, withPeer].flatMap(listStates)).toEqual([state, state]);
     expect(listObservedFaults(deployment)).toHaveLength(state === "down" ? 1 : 0);

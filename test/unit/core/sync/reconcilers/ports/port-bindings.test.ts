@@ -84,12 +84,18 @@ describe("a local port on a transit switch", () => {
       name: "is deleted from IC-SB when it is withdrawn",
       given: mergeRows(twoZones(), withdrawnPort, sbBindings, icBinding()),
       operations: ["icSb - Port_Binding lsp1"],
-      messages: [expect.stringContaining("port-withdrawn")],
+      messages: [
+        expect.stringContaining("finding: port-withdrawn"),
+        expect.stringContaining("explain: port-withdrawn"),
+      ],
     },
     {
       name: "is not registered while it is withdrawn",
       given: mergeRows(twoZones(), withdrawnPort, sbBindings),
-      messages: [expect.stringContaining("port-withdrawn")],
+      messages: [
+        expect.stringContaining("finding: port-withdrawn"),
+        expect.stringContaining("explain: port-withdrawn"),
+      ],
     },
     {
       name: "gets its tunnel key from IC-SB",
