@@ -92,7 +92,7 @@ const groupPortsByAddress = memoizeByIdentity((deployment: DeploymentState) => {
         addresses: [row.address],
       }))
     : [...deployment.loadedZones.values()]
-        .flatMap((zone) => resolveZoneTransitPorts(deployment, zone))
+        .flatMap((zone) => [...resolveZoneTransitPorts(deployment, zone)])
         .flatMap(({ transit, routerPort: port }) =>
           port ? { transit, addresses: [port.mac, ...port.networks] } : [],
         );

@@ -12,6 +12,8 @@ import { selectDomains } from "#deployment/scope/select-domains";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { UNRESPONSIVE } from "#test/harness/analysis/deployment-fixture";
 import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
+import { setRouterPort } from "#test/harness/analysis/fixture-mutations";
+import { buildUnreachable } from "#test/unit/deployment/state/dump-fixtures";
 import { down, dropByPolicy, dropReplies, record, up } from "../doctor/cases/tunnels.ts";
 import { buildTenantFixture, getTenantNames } from "../doctor/tenant-fixture.ts";
 import { Follower, TIMEOUT_MS } from "../monitoring/follower.ts";
@@ -95,6 +97,13 @@ test.each([
     expect(listObservedFaults(deployment)).toHaveLength(state === "down" ? 1 : 0);
   },
 );
+
+test("a duplicate address is found in the zones if IC-SB is unreadable", () => {
+  const fixture = createDeploymentWithVms();
+  build([NO_REPLY, setRouterPort(2, "lr2-ts1", { networks: ["169.254.100.1/24"] })], fixture);
+  const deployment = new DeploymentState({ ...fixture.dumps, icSb: buildUnreachable("icSb") });
+  expect(listStates(deployment.withOptionalIc())).toEqual(["unknown"]);
+});
 
 test("a missing reply counts if only one tenant's probes have a duplicate address", () => {
   const duplicate = addThirdPort("02:00:00:00:00:09 169.254.100.1/24");

@@ -114,7 +114,16 @@ async function doctor(options: Options): Promise<number> {
     printVerdict(
       formatDiagnosis(
         report,
-        { status, mutes, verbose: options.verbose, maxRows, selection: options, remoteCheck, ctlTargets },
+        {
+          status,
+          mutes,
+          verbose: options.verbose,
+          maxRows,
+          selection: options,
+          isSaved: options.from !== undefined,
+          remoteCheck,
+          ctlTargets,
+        },
         palette,
       ),
     );

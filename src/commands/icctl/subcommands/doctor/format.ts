@@ -67,6 +67,8 @@ interface FormatOptions {
   readonly remoteCheck?: readonly string[];
   /** Default: the whole deployment. */
   readonly selection?: SelectionOptions;
+  /** Whether the state was read from files, so that it may be outdated. Default: false. */
+  readonly isSaved?: boolean;
   /** The databases that the suggested commands name. Default: placeholders. */
   readonly ctlTargets?: CtlTargets | undefined;
   /** Set if the results come from a monitor. */
@@ -132,6 +134,7 @@ function formatWithLayout(
   const { maxItems } = layout;
   const wrapLines = (lines: readonly string[]) => lines.map((line) => palette.wrap(line)).join("\n");
   const faults = summarizeFaults(status, hasSelection(selection));
+  const isPartial = hasSelection(selection) || options.isSaved === true;
   const paragraphs = [
     wrapLines([
       formatHeadline(diagnosis, faults, palette),
@@ -142,7 +145,7 @@ function formatWithLayout(
     formatCheckSummary(diagnosis, verbose, maxItems, palette),
     wrapLines(
       shortenLines(
-        mutes.map((mute) => formatMute(mute, hasSelection(selection))),
+        mutes.map((mute) => formatMute(mute, isPartial)),
         { verbose, maxItems, noun: "mutes" },
       ),
     ),
@@ -318,15 +321,15 @@ function formatSkippedChecks({ zone, reason, checks }: SkippedChecks, total: num
   return toPrintable(`${codes}${zone === null ? "" : ` in ${zone}`}: ${reason}`);
 }
 
-/** @param isSelection whether only some routing domains were checked */
-function formatMute({ mute, findings, skipped }: MuteState, isSelection: boolean): string {
+/** @param isPartial whether the report covers only some routing domains, or an earlier time */
+function formatMute({ mute, findings, skipped }: MuteState, isPartial: boolean): string {
   const { code, row, until } = mute;
   const isIdentity = row !== null && findIdentityCode(row) === code;
   const name = toPrintable(row === null ? code : isIdentity ? row : `${code} for ${row}`);
   const target = row === null ? code : isIdentity ? row : `${code}=${row}`;
   const suggest = (verb: string) => shellQuote(suggestArgv("doctor", verb, target));
   if (findings === 0 && isLossCode(code)) return `${name} is muted for --baseline and the monitor.`;
-  if (findings === 0 && (skipped || isSelection)) return `${name} is muted, and was not fully checked.`;
+  if (findings === 0 && (skipped || isPartial)) return `${name} is muted, and was not fully checked.`;
   if (findings === 0) return `${name} is muted but no longer occurs. Remove the mute: ${suggest("unmute")}`;
   return `${name}: ${formatCountedNoun(findings, "finding")} muted${until === null ? "" : ` until ${toPrintable(until)}`}.`;
 }

@@ -167,11 +167,12 @@ test.each([
   ["ran, and another one was skipped", true, [{ failed: false, checks: ["IC0403" as const] }], {}],
   ["was skipped", false, [{ failed: false, checks: ["IC0904" as const] }], {}],
   ["ran without a zone", false, [{ failed: true, checks: ["IC0403" as const] }], {}],
-  ["ran on one switch", false, [], { switch: ["ts1"] }],
-])("if a muted check %s, the advice to remove the mute is %s", (_, isAdvised, groups, selection) => {
+  ["ran on one switch", false, [], { selection: { switch: ["ts1"] } }],
+  ["ran on a snapshot", false, [], { isSaved: true }],
+])("if a muted check %s, the advice to remove the mute is %s", (_, isAdvised, groups, options) => {
   const skipped = groups.map((group) => ({ zone: null, reason: "a reason", ...group }));
   const report = { findings: [], checks: ["IC0904" as const], skipped, peers: [], paths: null };
   const { mutes } = applyMutes(report, [{ code: "IC0904", row: null, until: null, ids: ["1"] }], new Date());
-  const text = formatDiagnosis(report, { status: HEALTHY, mutes, selection }, PLAIN_PALETTE);
+  const text = formatDiagnosis(report, { status: HEALTHY, mutes, ...options }, PLAIN_PALETTE);
   expect(text.includes("unmute")).toBe(isAdvised);
 });
