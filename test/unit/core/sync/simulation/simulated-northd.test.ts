@@ -30,6 +30,7 @@ const BOUND = [
   { logical_port: "lsp", type: "patch" },
   { logical_port: "lrp", type: "patch", mac: [`${MAC} 10.0.0.1/24`] },
   { logical_port: "cr-lrp", type: "chassisredirect", chassis: "gw2" },
+  { logical_port: "cr-lsp", type: "chassisredirect", chassis: "gw2" },
 ];
 
 function buildZone(variant: Variant, options?: MemoryZoneOptions): MemoryZone {
@@ -85,7 +86,7 @@ function describeBindings({ sb }: ZoneView): string {
 }
 
 const LINK = "lrp:patch lsp:patch";
-const on = (chassis: string) => `cr-lrp:chassisredirect@${chassis} ${LINK}`;
+const on = (chassis: string) => `cr-lrp:chassisredirect@${chassis} cr-lsp:chassisredirect@${chassis} ${LINK}`;
 const UNBOUND = { bindings: [] };
 
 test.each<[string, string, Variant, Variant]>([
@@ -122,7 +123,12 @@ test.each<[string, string, Variant, Variant]>([
   ["a removed requested chassis", on("gw2"), pinned("gw1"), { otherPorts: [{ name: "x" }] }],
   ["a requested chassis of a port of the type router", on("gw2"), {}, pinned("gw1", "router")],
   ["the removal of the active gateway", on("gw1"), {}, { gateways: ["gw1"] }],
-  ["the same removal on a disabled router", on("gw2"), {}, { gateways: ["gw1"], router: { enabled: false } }],
+  [
+    "the same removal on a disabled router",
+    `cr-lrp:chassisredirect@gw2 ${LINK}`,
+    {},
+    { gateways: ["gw1"], router: { enabled: false } },
+  ],
   ["a router port on a local chassis", LINK, {}, { gateways: [], port: pin("gw1") }],
   ["a router port on a remote chassis", "lrp:remote@far lsp:patch", {}, { gateways: [], port: pin("far") }],
 ])("the remaining ports after %s are %j", async (_, expected, before, after) => {
