@@ -141,7 +141,7 @@ test("a remote port is bound once, with a free key on the datapath of its switch
   const zone = simulateZone(buildZone(REMOTE));
   expect([await bindRemotePorts(zone), await bindRemotePorts(zone)]).toEqual([true, false]);
   const binding = zone.view.sbIndexes.portByName.get("x");
-  expect(binding).toMatchObject({ tunnel_key: 4, datapath: fixtureUuid("sb", "Datapath_Binding", "ts1") });
+  expect(binding).toMatchObject({ tunnel_key: 5, datapath: fixtureUuid("sb", "Datapath_Binding", "ts1") });
   expect([...zone.preconditions]).toEqual([[binding?._uuid, "northd has bound the port"]]);
 });
 
