@@ -59,7 +59,7 @@ function* listVersions(before: ReplicaTable, after: ReplicaTable): Generator<Ver
 
 /** Lists the columns in which two versions of a row differ by more than the records of ownership and of liveness. */
 export function listChangedColumns(table: string, old: AnyRow, now: AnyRow): string[] {
-  return Object.keys(old).filter((column) => {
+  return Object.keys({ ...old, ...now }).filter((column) => {
     const [left = null, right = null] = [old[column], now[column]];
     if (datumEquals(left, right) || SEQUENCE_COLUMNS.has(column)) return false;
     return !datumEquals(omitRecords(table, column, left), omitRecords(table, column, right));

@@ -1,7 +1,13 @@
 /** Traces the traffic between two names in each address family that both have. */
 
 import type { TraceLeak, TraceQuery, TraceResult, TraceVerdict } from "#analysis/trace/index";
-import { findLeak, findTraceEndpoints, TRACE_QUERY, traceFamily } from "#analysis/trace/index";
+import {
+  applyUnknownColumns,
+  findLeak,
+  findTraceEndpoints,
+  TRACE_QUERY,
+  traceFamily,
+} from "#analysis/trace/index";
 import type { RowRef } from "#core/model/index";
 import { findPortSwitch } from "#core/model/workloads/switch-ports";
 import type { Address } from "#core/net/prefix";
@@ -46,7 +52,8 @@ export function traceTraffic(deployment: DeploymentState, query: TraceQuery): Tr
   const paths = [found, found.otherFamily].flatMap((trace) => trace?.forward.paths ?? []);
   const state = deployment.withOptionalIc();
   const leak = withMemoization(state, () => findLeak(state, paths));
-  return leak === null ? found : { ...found, leak };
+  const otherFamily = found.otherFamily && applyUnknownColumns(found.otherFamily);
+  return { ...applyUnknownColumns(found), otherFamily, ...(leak && { leak }) };
 }
 
 function traceFamilies(deployment: DeploymentState, query: TraceQuery): TrafficResult {

@@ -103,15 +103,21 @@ function buildPathGroup(
   results: readonly ProbeResult[],
   startsAtPeer: boolean,
 ): PathGroup {
+  const published = results.map(addUnknownColumn);
   return {
     transits,
     sources,
     destinations,
-    verdict: getVerdict(results),
-    causes: listCauses(results),
+    verdict: getVerdict(published),
+    causes: listCauses(published),
     crossings: [...collectCrossings(results).values()],
     ...(!startsAtPeer && results.some(isUnanswered) && { isOneWay: true }),
   };
+}
+
+function addUnknownColumn(result: ProbeResult): ProbeResult {
+  const { causes, unknownColumn } = result;
+  return unknownColumn === undefined ? result : { ...result, causes: [...causes, unknownColumn] };
 }
 
 function isUnanswered(result: ProbeResult): boolean {
@@ -163,10 +169,23 @@ function listChanges(states: ComparedStates, pairs: readonly ProbedPair[]): Reac
   return withMemoizationInBoth(states, () =>
     pairs.flatMap((pair) =>
       pair.paths.flatMap((paths) =>
-        comparePaths(paths).flatMap((change) => grader.grade(pair, paths, change)),
+        comparePaths(paths)
+          .flatMap((change) => grader.grade(pair, paths, change))
+          .map((change) => withholdDelivery(change, paths)),
       ),
     ),
   );
+}
+
+/** Replaces a working verdict after a change if it depends on an unknown column. The effect and the grade stay. */
+function withholdDelivery(
+  change: ReachabilityChange,
+  { results: [, after] }: ProbedPaths,
+): ReachabilityChange {
+  const works = change.after === "reachable" || change.after === "peer";
+  return works && after?.some(({ unknownColumn }) => unknownColumn)
+    ? { ...change, after: "unknown" }
+    : change;
 }
 
 /** Paths that are broken in a later state, with only the causes that the earlier state does not have. */

@@ -4,6 +4,7 @@ import type { RowRef, ZoneView } from "#core/model/index";
 import { listRouterPorts, memoizeByIdentity, memoizePerPass } from "#core/model/index";
 import { listPolicyHops, listPolicyNexthops, selectUsablePort } from "#core/model/routing/next-hops";
 import { getPolicyVerdict, usesPolicyNexthops } from "#core/model/routing/policy-actions";
+import { listUnknownColumns } from "#core/model/tables/unknown-columns";
 import { isSameAddress, parseNexthop } from "#core/net/prefix";
 import { listUnsupportedSettings } from "#core/schema/forwarding-settings";
 import { PACKET_MARK_OPTION, ROUTE_TABLE_OPTION } from "#core/schema/keys/index";
@@ -160,6 +161,7 @@ export const toPolicyRule = memoizeByIdentity((policy: LogicalRouterPolicy): Pol
     policy.output_port,
     [...policy.options],
     listUnsupportedSettings(row.table, policy),
+    listUnknownColumns("nb", row.table, policy),
   ];
   return {
     ...compileRule(match, policy.action, getPolicyVerdict(policy), settings),

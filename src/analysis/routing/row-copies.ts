@@ -5,7 +5,7 @@ import { groupByKeys } from "#core/util/group-by";
 
 function serializeColumns(row: object): string {
   return JSON.stringify({ ...row, _uuid: "", name: "" }, (_, value: unknown) =>
-    value instanceof Map ? [...value] : value,
+    value instanceof Map ? [...value] : typeof value === "bigint" ? String(value) : value,
   );
 }
 

@@ -3,6 +3,7 @@
 import type { RowRef, ZoneView } from "#core/model/index";
 import { memoizeByIdentity, memoizePerPass } from "#core/model/index";
 import { hasBehavior } from "#core/model/releases/releases";
+import { listUnknownColumns } from "#core/model/tables/unknown-columns";
 import { listUnsupportedSettings } from "#core/schema/forwarding-settings";
 import { ROUTER_PORT_ACL_OPTION } from "#core/schema/keys/index";
 import type { ACL, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
@@ -45,7 +46,11 @@ export const toAclRule = memoizeByIdentity((acl: ACL): AclRule & { readonly row:
   const { _uuid: uuid, name, match, action, tier, priority } = acl;
   const row = { database: "nb", table: "ACL", uuid, name: name ?? match } as const;
   const place = (Number(tier) + 1) * PRIORITIES_PER_TIER - Number(priority);
-  const settings = [Number(tier), listUnsupportedSettings(row.table, acl)];
+  const settings = [
+    Number(tier),
+    listUnsupportedSettings(row.table, acl),
+    listUnknownColumns("nb", row.table, acl),
+  ];
   const verdict = decide(action, ACL_VERDICTS);
   const { parsed, effect } = compileRule(match, action, verdict, settings, true);
   // Spread syntax would make each rule several times larger.

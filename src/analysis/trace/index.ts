@@ -22,6 +22,9 @@
  *   omitted field can have any value. The stage must return a branch for each way in which it can forward any
  *   of them, or call `reportUnsupported`. Such a trace is the only proof of an `unreachable` assertion, so a
  *   missing branch could report two connected networks as isolated.
+ *
+ * A column that no known OVN release has changes no stage. A trace only records the first one that it uses, and the
+ * caller that publishes a result applies it: `applyUnknownColumns` for a trace, or the verdict of a path or assertion.
  */
 
 // Traces and their results.
@@ -35,7 +38,7 @@ export type { TraceObstacle, TraceStep, TraceStepDetails, TraceStepKind, TunnelE
 export type { TraceState } from "./state/trace-state.ts";
 export type { ZoneSegment } from "./state/zone-segments.ts";
 export type { PacketPath, TraceDirection, TraceResult, TraceVerdict } from "./trace.ts";
-export { tracePacket, traceRequest } from "./trace.ts";
+export { applyUnknownColumns, tracePacket, traceRequest } from "./trace.ts";
 export type { TraceQuery } from "./trace-traffic.ts";
 export { TRACE_QUERY, traceFamily } from "./trace-traffic.ts";
 

@@ -60,6 +60,8 @@ export interface PacketPath {
   readonly backend?: string;
   /** @internal The per-zone results, for cross-checking with ovn-trace(8). */
   readonly segments: readonly ZoneSegment[];
+  /** @internal An unknown column on the path, which `verdict` ignores until `applyUnknownColumns` removes this member. */
+  readonly unknownColumn?: TraceObstacle | undefined;
 }
 
 /** All paths of a request or of a reply. */
@@ -145,6 +147,37 @@ export function tracePacket(
     ),
     unavailable: listUnavailableDatabases(deployment),
   };
+}
+
+/** Makes the paths of a result unknown that are not known to fail and that depend on an unknown column. */
+export function applyUnknownColumns<R extends TraceResult>(result: R): R {
+  const apply = (direction: TraceDirection): TraceDirection => {
+    const paths = direction.paths.map(({ unknownColumn, ...path }): PacketPath => {
+      if (unknownColumn === undefined || path.verdict === "unreachable") return path;
+      return { ...path, verdict: "unknown", obstacles: [...path.obstacles, unknownColumn].sort(byPosition) };
+    });
+    const isChanged = paths.some(({ verdict }, i) => verdict !== direction.paths[i]?.verdict);
+    // The loss on some paths of an ambiguous result is a fault, which stays.
+    return {
+      ...direction,
+      paths,
+      verdict: isChanged ? worstVerdict(direction.verdict, "unknown") : direction.verdict,
+    };
+  };
+  const [forward, back] = [apply(result.forward), apply(result.return)];
+  const isChanged =
+    forward.verdict !== result.forward.verdict ||
+    (result.verdict !== "external" && back.verdict !== result.return.verdict);
+  return {
+    ...result,
+    verdict: isChanged ? worstVerdict(result.verdict, "unknown") : result.verdict,
+    forward,
+    return: back,
+  };
+}
+
+function byPosition(left: TraceObstacle, right: TraceObstacle): number {
+  return left.after - right.after;
 }
 
 /**
@@ -325,10 +358,11 @@ function buildPacketPaths(
       ...listComponentObstacles(deployment, trace.steps),
       ...listTunnelObstacles(deployment, trace),
     ];
-    const path = toPacketPath(
-      trace,
-      failed.length === 0 ? found : [...found, ...failed].sort((left, right) => left.after - right.after),
-    );
+    const all = failed.length === 0 ? found : [...found, ...failed].sort(byPosition);
+    const path = {
+      ...toPacketPath(trace, all),
+      ...(trace.unknownColumn && { unknownColumn: trace.unknownColumn }),
+    };
     const isExternal =
       to.at === null &&
       to.peer === undefined &&

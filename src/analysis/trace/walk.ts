@@ -69,6 +69,7 @@ export function traceFrom(
     connections: [],
     canCreateConnection: false,
     isGuess: false,
+    unknownColumn: null,
     isHypothetical: false,
     requestSteps: [],
     isAnyHost: false,

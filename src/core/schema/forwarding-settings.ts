@@ -1,6 +1,6 @@
 /**
  * Classifies columns and options by their effect on a unicast packet. All tables read by `trace` are covered.
- * This file is written by hand. A test fails if an OVN schema has a column that is missing here. Each irrelevant
+ * This file is written by hand. A test fails if a known OVN schema has a column that is missing here. Each irrelevant
  * setting needs a value in `test/oracle/analysis/settings/samples.ts`, and evidence if it changes a logical flow.
  */
 
@@ -215,6 +215,15 @@ export function classifySetting(
       pattern.endsWith("*") ? name.startsWith(pattern.slice(0, -1)) : name === pattern,
     ),
   );
+}
+
+/**
+ * Checks whether a column of a server's schema can affect a packet in an unknown way, because no known release has it.
+ * A row has a property for such a column only if it sets the column; see `SCHEMAS`.
+ */
+export function isUnknownColumn(database: string, table: string, column: string): boolean {
+  const classes = COLUMN_CLASSES[`${database}.${table}`];
+  return classes !== undefined && !column.startsWith("_") && classifySetting(classes, column) === undefined;
 }
 
 /** Lists the settings of an NB row that the simulation does not support. */

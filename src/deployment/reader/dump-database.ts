@@ -21,6 +21,7 @@ import type { DatabaseName } from "#core/model/index";
 import { SCHEMAS, SERVER_CONFIG_TABLES } from "#core/model/index";
 import { isZoneRoleInstalled, RBAC_POLICIES, ZONE_ROLE_QUERY } from "#core/model/rbac/index";
 import { DATABASE_NAMES } from "#core/model/tables/databases";
+import { isUnknownColumn } from "#core/schema/forwarding-settings";
 import { is, requireArguments } from "#core/util/arguments";
 import { probeServers } from "../probes/probe-servers.ts";
 import type { DumpResult } from "../state/database-dump.ts";
@@ -178,7 +179,7 @@ async function fetchTables(
     options.complete === true ? [] : names.filter((name) => FOLLOWED_TABLES.includes(name));
   const selects = names
     .filter((name) => !followedTables.includes(name))
-    .flatMap((name) => buildSelects(name, source, served.get(name)?.columns, selection?.[name]));
+    .flatMap((name) => buildSelects(database, name, source, served.get(name)?.columns, selection?.[name]));
   const readsRole = selection === undefined && description.name in RBAC_POLICIES && served.has("RBAC_Role");
   const rows = Object.fromEntries(names.map((name) => [name, []]));
   const onlyIfSmall = followers.length > 0 && !followers.includes(session.remote ?? "");
@@ -222,6 +223,7 @@ async function fetchFollowedRows(
 
 /** Builds one `select` per value, because the conditions of a `select` cannot express OR. */
 function buildSelects(
+  database: DatabaseName,
   table: string,
   schema: OvsSchema,
   has: ReadonlyMap<string, ColumnSchema> | undefined,
@@ -230,7 +232,14 @@ function buildSelects(
   const { columns, where, distinct } = toRowSelection(wanted);
   const described = Object.keys(schema.tables[table]?.columns ?? {});
   const known = described.filter((name) => has?.has(name) && (columns === true || columns.includes(name)));
-  const select = { op: "select", table, columns: distinct === true ? known : ["_uuid", ...known] };
+  const unknown = [...((columns === true && has?.keys()) || [])].filter(
+    (name) => !described.includes(name) && isUnknownColumn(database, table, name),
+  );
+  const select = {
+    op: "select",
+    table,
+    columns: [...(distinct === true ? [] : ["_uuid"]), ...known, ...unknown],
+  };
   if (where === undefined) return [{ ...select, where: [] }];
   const { column, values } = where;
   if (column !== "_uuid" && !has?.has(column)) return [];

@@ -30,7 +30,8 @@ export interface DatabaseDump {
   readonly hasZoneRole?: boolean;
   /**
    * The rows in `select` format, keyed by table name. Unless the dump is `complete`, a table or column is
-   * included only if it is supported by both this package and the server.
+   * included only if it is supported by both this package and the server, or if it is a column of a newer release in
+   * a table that decides forwarding.
    */
   readonly tables: Readonly<Record<string, readonly JsonValue[]>>;
 }

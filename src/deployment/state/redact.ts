@@ -1,8 +1,10 @@
 /** Removes secrets from a support bundle. ovn-icctl-gather(8) documents the rules. */
+
 import type { JsonValue, OvsSchema } from "ovsdb-client-ts";
 import { isJsonObject } from "ovsdb-client-ts/internal";
 import { SCHEMAS, SERVER_CONFIG_TABLES } from "#core/model/index";
 import { extendSchema } from "#core/model/rbac/index";
+import { isUnknownColumn } from "#core/schema/forwarding-settings";
 import { splitCommandError } from "#core/util/command-errors";
 import { isSecretKey, REDACTED, redactUrls } from "#core/util/secrets";
 import type { DumpResult } from "./database-dump.ts";
@@ -87,16 +89,30 @@ function removeSecretColumns(dump: DumpResult): DumpResult {
       column !== "_uuid" &&
       declared[table]?.columns[column] === undefined &&
       (isSecretKey(table) || isSecretKey(column));
-    return [[table, rows.map((row) => redactRow(row, isSecretColumn))] as const];
+    const redactColumn = (column: string, datum: JsonValue) => {
+      if (!isSecretColumn(column)) return datum;
+      return isUnknownColumn(dump.database, table, column) ? maskDatum(datum) : REDACTED;
+    };
+    return [[table, rows.map((row) => redactRow(row, redactColumn))] as const];
   });
   return { ...dump, tables: Object.fromEntries(tables) };
 }
 
-function redactRow(row: JsonValue, isSecretColumn: (column: string) => boolean): JsonValue {
+function redactRow(row: JsonValue, redactColumn: (column: string, datum: JsonValue) => JsonValue): JsonValue {
   if (!isJsonObject(row)) return row;
   return Object.fromEntries(
-    Object.entries(row).map(([column, datum]) => [column, isSecretColumn(column) ? REDACTED : datum]),
+    Object.entries(row).map(([column, datum]) => [column, redactColumn(column, datum)]),
   );
+}
+
+/** Hides a value in wire format, but keeps its type and whether it is the default, because a trace reads both. */
+function maskDatum(datum: JsonValue): JsonValue {
+  if (typeof datum === "string") return datum && REDACTED;
+  if (typeof datum === "number" || typeof datum === "bigint") return datum ? 1 : 0;
+  if (!Array.isArray(datum) || datum[0] === "uuid") return datum;
+  const [tag = null, elements] = datum;
+  const maskPair = (pair: JsonValue) => (Array.isArray(pair) ? pair.map(maskDatum) : pair);
+  return [tag, Array.isArray(elements) ? elements.slice(0, 1).map(tag === "map" ? maskPair : maskDatum) : []];
 }
 
 function redactPair(pair: JsonValue): JsonValue {

@@ -19,7 +19,7 @@ export {
   toUuid,
   ZERO_UUID,
 } from "../schema/atom.ts";
-export { parseConstantSchema } from "../schema/schema.ts";
+export { includeUndeclaredColumns, parseConstantSchema } from "../schema/schema.ts";
 export { isWrongDatabase } from "../session/server-check.ts";
 export { Session } from "../session/session.ts";
 export { onAbort } from "../support/abort.ts";

@@ -41,7 +41,8 @@ export class AnyChange {
 
   get changed(): ReadonlySet<string> {
     const { old, new: row } = this;
-    const columns = Object.keys(row ?? old ?? {}).filter((name) => name !== "_uuid");
+    // Only one version may have an undeclared column.
+    const columns = Object.keys({ ...row, ...old }).filter((name) => name !== "_uuid");
     if (old === null || row === null) return new Set(columns);
     return new Set(columns.filter((name) => !datumEquals(old[name] ?? null, row[name] ?? null)));
   }

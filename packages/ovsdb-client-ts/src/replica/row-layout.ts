@@ -2,7 +2,8 @@
  * Defines the in-memory layout of a table's rows, and converts rows to and from JSON.
  *
  * Invariants: rows are immutable, and all rows of a table have the same properties in the same order. `_uuid`
- * comes first, followed by the client schema's columns, including any that the server lacks.
+ * comes first, followed by the client schema's columns, including any that the server lacks. Only the columns of
+ * `includeUndeclaredColumns` can follow them.
  */
 
 import type { JsonObject } from "../jsonrpc/json.ts";
@@ -24,6 +25,24 @@ interface ColumnLayout {
   readonly server: ColumnSchema | null;
   readonly initial: Datum;
   readonly decoder: ColumnDecoder;
+  /** If false, a row has the property only if its value is not `initial`. */
+  readonly isDeclared: boolean;
+}
+
+function createColumnLayout(
+  column: ColumnSchema,
+  server: ColumnSchema | null,
+  isDeclared: boolean,
+): ColumnLayout {
+  return { column, server, initial: defaultDatum(column), decoder: new ColumnDecoder(column), isDeclared };
+}
+
+function setColumn(
+  row: Record<string, Datum>,
+  { column, initial, isDeclared }: ColumnLayout,
+  value: Datum,
+): void {
+  if (isDeclared || !datumEquals(value, initial)) row[column.name] = value;
 }
 
 export class RowLayout {
@@ -56,17 +75,20 @@ export class RowLayout {
     this.#sent = sent;
     this.table = described.name;
     this.exists = server !== undefined;
-    this.columns = [...described.columns.values()].map((column) => {
+    const declared = [...described.columns.values()].map((column) => {
       const serverColumn = server?.columns.get(column.name);
       const usable =
         serverColumn !== undefined &&
         isReadableAs(serverColumn, column) &&
         (wanted?.includes(column.name) ?? true);
-      const initial = defaultDatum(column);
-      return { column, server: usable ? serverColumn : null, initial, decoder: new ColumnDecoder(column) };
+      return createColumnLayout(column, usable ? serverColumn : null, true);
     });
+    const undeclared = [...(wanted === undefined ? (server?.columns.values() ?? []) : [])]
+      .filter(({ name }) => !described.columns.has(name) && described.includesUndeclared?.(name))
+      .map((column) => createColumnLayout(column, column, false));
+    this.columns = [...declared, ...undeclared];
     // If many columns are assigned in a loop, V8 stores the object as a hash table, which is seven times slower to copy.
-    const defaults = this.columns.map(({ column, initial }) => [column.name, initial] as const);
+    const defaults = declared.map(({ column, initial }) => [column.name, initial] as const);
     this.#defaultRow = Object.fromEntries([["_uuid", ""], ...defaults]);
     this.#byName = new Map(this.columns.map((columnLayout) => [columnLayout.column.name, columnLayout]));
     this.monitored = this.columns.filter(({ server }) => server !== null).map(({ column }) => column.name);
@@ -105,7 +127,7 @@ export class RowLayout {
       const value = columnLayout.server === null ? undefined : getOwnMember(json, name);
       if (value === undefined) continue;
       const shared = sent === undefined ? value : preferSentValue(value, sent.encoded?.[name]);
-      row[name] = this.#decodeColumn(uuid, shared, columnLayout);
+      setColumn(row, columnLayout, this.#decodeColumn(uuid, shared, columnLayout));
     }
     return row as AnyRow;
   }
@@ -113,7 +135,9 @@ export class RowLayout {
   /** Encodes the monitored columns in `select` result format. */
   encode(row: AnyRow): JsonObject {
     const columns = this.columns.flatMap(({ column, server, initial }) =>
-      server === null ? [] : [[column.name, encodeDatum(row[column.name] ?? initial, server)] as const],
+      server === null
+        ? []
+        : [[column.name, encodeDatum(getOwnMember(row, column.name) ?? initial, server)] as const],
     );
     return { _uuid: encodeUuid(row._uuid), ...Object.fromEntries(columns) };
   }
@@ -142,11 +166,11 @@ export class RowLayout {
    * an earlier layout.
    */
   equals(a: AnyRow, b: AnyRow): boolean {
-    if (Object.keys(a).length !== this.columns.length + 1) return false;
+    if (Object.keys(a).length !== Object.keys(b).length) return false;
     return this.columns.every(({ column }) => {
-      const x = a[column.name];
-      const y = b[column.name];
-      return x !== undefined && y !== undefined && datumEquals(x, y);
+      const x = getOwnMember(a, column.name);
+      const y = getOwnMember(b, column.name);
+      return x === undefined || y === undefined ? x === y : datumEquals(x, y);
     });
   }
 
@@ -158,12 +182,13 @@ export class RowLayout {
     const row: Record<string, Datum> = { ...this.#defaultRow, _uuid: old._uuid };
     for (const columnLayout of this.columns) {
       const { column, server, initial } = columnLayout;
-      const oldValue = old[column.name] ?? initial;
+      const oldValue = getOwnMember(old, column.name) ?? initial;
       const value = server === null ? undefined : getOwnMember(json, column.name);
-      row[column.name] =
+      const combined =
         value === undefined
           ? oldValue
           : combine(columnLayout, oldValue, this.#decodeColumn(old._uuid, value, columnLayout));
+      setColumn(row, columnLayout, combined);
     }
     return row as AnyRow;
   }
@@ -183,7 +208,7 @@ export class RowLayout {
  * Returns an object's own property and ignores inherited properties, because a column may have a name such as
  * "constructor".
  */
-function getOwnMember(json: Readonly<Record<string, unknown>>, name: string): unknown {
+function getOwnMember<T>(json: Readonly<Record<string, T>>, name: string): T | undefined {
   const value = json[name];
   return value !== undefined && Object.hasOwn(json, name) ? value : undefined;
 }

@@ -106,6 +106,8 @@ export interface TableSchema {
   readonly indexes: readonly (readonly string[])[];
   readonly isRoot: boolean;
   readonly maxRows: number;
+  /** @internal Selects the server's further columns that rows include; see `includeUndeclaredColumns`. */
+  readonly includesUndeclared?: (column: string) => boolean;
 }
 
 /** A parsed database schema. */
@@ -165,6 +167,31 @@ export function parseSchema(json: unknown, options: ParseSchemaOptions = {}): Da
 
 const constantSchemaCache = new WeakMap<object, DatabaseSchema>();
 
+type ColumnFilter = (table: string, column: string) => boolean;
+const undeclaredColumnFilters = new WeakMap<object, ColumnFilter>();
+
+/**
+ * Returns a copy of a client schema whose rows also include the server's columns that the schema does not declare and
+ * that `filter` selects. A row has such a property only if its value is not the default. A request that lists its
+ * columns does not read them.
+ */
+export function includeUndeclaredColumns<S extends OvsSchema>(schema: S, filter: ColumnFilter): S {
+  const copy = { ...schema };
+  undeclaredColumnFilters.set(copy, filter);
+  return copy;
+}
+
+function parseClientSchema(json: object): DatabaseSchema {
+  const schema = parseSchema(json);
+  const filter = undeclaredColumnFilters.get(json);
+  if (filter === undefined) return schema;
+  const tables = [...schema.tables].map(
+    ([name, table]) =>
+      [name, { ...table, includesUndeclared: (column: string) => filter(name, column) }] as const,
+  );
+  return { ...schema, tables: new Map(tables) };
+}
+
 /**
  * Parses a schema like `parseSchema`, caching the result by object identity. The object must not change.
  *
@@ -172,7 +199,7 @@ const constantSchemaCache = new WeakMap<object, DatabaseSchema>();
  * @example parseConstantSchema(icNb).tables.get("Transit_Switch");
  */
 export function parseConstantSchema(json: object): DatabaseSchema {
-  const schema = constantSchemaCache.get(json) ?? parseSchema(json);
+  const schema = constantSchemaCache.get(json) ?? parseClientSchema(json);
   constantSchemaCache.set(json, schema);
   return schema;
 }

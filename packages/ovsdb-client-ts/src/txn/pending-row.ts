@@ -191,7 +191,7 @@ export class PendingRow {
   get result(): AnyRow | undefined {
     if (this.kind === "delete") return undefined;
     if (this.kind === "update" && this.old === undefined) return undefined;
-    const row: Record<string, Datum> = { _uuid: this.uuid };
+    const row: Record<string, Datum> = { _uuid: this.uuid, ...this.old };
     for (const column of this.#rowSchema.columns.values())
       row[column.name] = this.old?.[column.name] ?? defaultDatum(column);
     for (const write of this.writes) {

@@ -112,6 +112,7 @@ export { serverNotVerified } from "./servers/server-not-verified.ts";
 export { serverUnreachable } from "./servers/server-unreachable.ts";
 export { serverWithoutQuorum } from "./servers/server-without-quorum.ts";
 export { staleReportedSchema } from "./servers/stale-reported-schema.ts";
+export { unknownColumn } from "./servers/unknown-column.ts";
 export { advertisedRouteStale } from "./stale/advertised-route-stale.ts";
 export { learnedRouteStale } from "./stale/learned-route-stale.ts";
 export { remoteChassisStale } from "./stale/remote-chassis-stale.ts";

@@ -38,7 +38,13 @@ import { TrafficClassifier } from "../probes/traffic-classes.ts";
 import type { Exposure, ForbiddenTarget } from "./arrivals.ts";
 import { createExposureTest, hasUplink, judgeArrival, recordAddressLookups } from "./arrivals.ts";
 import type { AssertionOutcome } from "./assertion-outcome.ts";
-import { createUnknownOutcome, SATISFIED, selectWorstOutcome, UNDECIDED } from "./assertion-outcome.ts";
+import {
+  createUnknownOutcome,
+  isProved,
+  SATISFIED,
+  selectWorstOutcome,
+  UNDECIDED,
+} from "./assertion-outcome.ts";
 import { probeIsolation } from "./isolation.ts";
 import type { AddressBlock, RouterLocation } from "./router-addresses.ts";
 import { createUnassignedBlock } from "./router-addresses.ts";
@@ -138,13 +144,13 @@ function findMissingHost(
   return state === "unlisted" ? { verdict: "unknown", cause: "neighbor-unknown", zone, row, text } : null;
 }
 
-function judgeRequiredRequest({ causes, works, usesPeer }: ProbeResult): AssertionOutcome {
+function judgeRequiredRequest({ causes, works, usesPeer, unknownColumn }: ProbeResult): AssertionOutcome {
   const certain = causes.find(({ verdict, cause }) => verdict !== "unknown" && cause !== "not-advertised");
   if (certain !== undefined) {
     const causedBy = isFaultCause(certain) ? [getFaultId(certain), ...(certain.causedBy ?? [])] : [];
     return { state: "violated", reason: describeCause(certain), causedBy };
   }
-  const unknown = causes.find(({ verdict }) => verdict === "unknown");
+  const unknown = causes.find(({ verdict }) => verdict === "unknown") ?? unknownColumn;
   if (unknown !== undefined) return createUnknownOutcome(unknown);
   return works && !usesPeer && causes.length === 0 ? SATISFIED : UNDECIDED;
 }
@@ -200,7 +206,11 @@ export function traceForbiddenTraffic(
           // A VIP that is a template can stand for any address, so requests to all addresses are traced. Only
           // the branches that may reach the template's load balancer matter.
           const isUnrelated = isTemplate && !branch.isGuess && target.exposure !== "open";
-          return isUnrelated ? SATISFIED : judgeArrival(deployment, branch, target);
+          if (isUnrelated) return SATISFIED;
+          const outcome = judgeArrival(deployment, branch, target);
+          return isProved(outcome) && branch.unknownColumn
+            ? createUnknownOutcome(branch.unknownColumn)
+            : outcome;
         });
         const obstacles = branches.flatMap((branch) => branch.obstacles);
         return { outcome: selectWorstOutcome(outcomes) ?? UNDECIDED, obstacles };

@@ -13,10 +13,15 @@ import { buildPortContext } from "#analysis/routing/packet";
 import { listPolicies } from "#analysis/routing/router-decision";
 import { listSwitchAcls, toAclRule } from "#analysis/routing/switch-acls";
 import { markUninstalled } from "#analysis/routing/uninstalled-rules";
+import {
+  findUnknownColumn,
+  findUnknownPortColumn,
+  hasUnknownColumns,
+} from "#analysis/routing/unknown-columns";
 import { ANY_HOST_PORT, getChassisClass, listHostChassis, listQosMarks } from "#analysis/trace/index";
 import { findRedirectBinding } from "#core/model/gateways/chassis";
 import type { ZoneView } from "#core/model/index";
-import { listRouterPorts, memoizePerPass } from "#core/model/index";
+import { listRouterPorts, memoizePerPass, routerPortRef, switchRef } from "#core/model/index";
 import { findAttachedSwitch } from "#core/model/routing/next-hops";
 import { listPortAddresses, listSwitchPorts } from "#core/model/workloads/switch-ports";
 import { hostKeys } from "#core/net/port-addresses";
@@ -34,6 +39,7 @@ export const describePort = memoizePerPass((view: ZoneView, port: LogicalRouterP
   const comparable = listComparablePorts(view, router);
   if (comparable.size === 1 || !comparable.has(port)) return port._uuid;
   const ls = findAttachedSwitch(view, port);
+  if (hasUnknownColumns(view) && usesUnknownColumn(view, port, ls)) return port._uuid;
   return JSON.stringify([
     {
       ...omitIrrelevantSettings("Logical_Router_Port", port),
@@ -45,6 +51,14 @@ export const describePort = memoizePerPass((view: ZoneView, port: LogicalRouterP
     ls === undefined ? hasStrandedHosts(view, port) : describeSwitch(view, ls, port),
   ]);
 });
+
+function usesUnknownColumn(view: ZoneView, port: LogicalRouterPort, ls: LogicalSwitch | undefined): boolean {
+  const rows = ls ? [switchRef(ls), ...listSwitchAcls(view, ls).map((acl) => toAclRule(acl).row)] : [];
+  return (
+    [routerPortRef(port), ...rows].some((row) => findUnknownColumn(view, row) !== null) ||
+    (ls !== undefined && findUnknownPortColumn(view, ls) !== null)
+  );
+}
 
 /** Checks whether a row is among those that `describePort` describes without their names. */
 export function isRowOfPort(view: ZoneView, port: LogicalRouterPort, uuid: string): boolean {

@@ -21,6 +21,7 @@ import {
   memoizeByIdentity,
   memoizePerPass,
 } from "#core/model/index";
+import { listUnknownColumns } from "#core/model/tables/unknown-columns";
 import { listPortAddresses } from "#core/model/workloads/switch-ports";
 import { formatAddress, parseRoutePrefix } from "#core/net/prefix";
 import { parsePrefixList } from "#core/net/prefix-list";
@@ -135,6 +136,8 @@ function describeRoute(route: LogicalRouterStaticRoute): DescribedRule {
   // A router can have 100,000 routes, for which JSON is too slow.
   let description = `${table} ${nexthop} ${port} ${bfd} ${isLearnedRoute(route) ? "learned" : isAggregateRoute(route)}`;
   for (const [key, value] of options) description += ` ${key}=${value}`;
+  if (listUnknownColumns("nb", "Logical_Router_Static_Route", route).length > 0)
+    description += ` ${route._uuid}`;
   return [route.ip_prefix, description];
 }
 

@@ -42,6 +42,8 @@ export interface ProbeResult {
   readonly isStoppedAtSource?: boolean;
   /** The causes of the branches that fail or may fail. */
   readonly causes: readonly PathCause[];
+  /** An unknown column that a working branch uses. The other members ignore it, and so do comparisons of two states. */
+  readonly unknownColumn?: PathCause;
   /** The crossings of the branches that work, by a key that identifies the crossing. */
   readonly crossings: ReadonlyMap<string, PathCrossing>;
   /** If only some branches work, a key for the routes of all branches, which decide the branch of each flow. */
@@ -213,12 +215,16 @@ export function runProbe(
   recordNamedNetwork(lookups, causes, destination, "server");
   const paths = [...traced.forward.paths, ...traced.return.paths];
   const working = works ? paths.filter(({ obstacles }) => obstacles.length === 0) : [];
+  const column = working.find(({ unknownColumn }) => unknownColumn)?.unknownColumn;
   return {
     works,
     delivery,
     isStoppedAtSource,
     usesPeer: working.some(({ verdict }) => verdict === "peer"),
     causes,
+    ...(column && {
+      unknownColumn: { ...assessObstacle(column, destination, false), trace: getArguments() },
+    }),
     crossings: new Map(
       working.flatMap(({ steps }) => [
         ...listCrossings(steps),
@@ -535,6 +541,7 @@ export function getResultKey(result: ProbeResult): string {
     cutsOffHosts,
     nexthops,
     possibleDrops,
+    result.unknownColumn && getCauseKey(result.unknownColumn),
     result.traced && getResultKey(result.traced),
   ]);
 }

@@ -5,6 +5,7 @@ import { listTerms } from "#analysis/routing/match-parser";
 import { buildPortContext, reversePacket } from "#analysis/routing/packet";
 import { lookupRoutes } from "#analysis/routing/route-lookup";
 import { listSwitchAcls, toAclRule } from "#analysis/routing/switch-acls";
+import { findUnknownPortColumn, hasUnknownColumns } from "#analysis/routing/unknown-columns";
 import type { ZoneView } from "#core/model/index";
 import { memoizePerPass, switchPortRef } from "#core/model/index";
 import { listPortAddresses, listSwitchPorts } from "#core/model/workloads/switch-ports";
@@ -17,7 +18,7 @@ import { ANY_HOST_PORT } from "../endpoints/network-endpoints.ts";
 import type { LookupTable } from "../state/lookups.ts";
 import { recordLookup } from "../state/lookups.ts";
 import type { TraceState } from "../state/trace-state.ts";
-import { addObstacle } from "../state/trace-state.ts";
+import { addObstacle, recordRowUse } from "../state/trace-state.ts";
 
 /**
  * Lists the ports of a switch that can have hosts. Each port has a key, which is equal for the ports that the
@@ -44,12 +45,15 @@ export const classifyHostPorts = memoizePerPass((view: ZoneView, ls: LogicalSwit
  * unless the trace has `usesHostAcls`.
  */
 export function selectHostPorts(
-  trace: TraceState,
+  before: TraceState,
   table: Extract<LookupTable, { kind: "hosts" }>,
   address: Address,
 ): { readonly trace: TraceState; readonly port: LogicalSwitchPort }[] {
-  const { view } = trace.zone;
+  const { view } = before.zone;
   const { ls, side } = table;
+  // A set of packets can use any port of the switch.
+  const isExtended = before.packet.header !== undefined && hasUnknownColumns(view);
+  const trace = isExtended ? recordRowUse(before, findUnknownPortColumn(view, ls)?.row) : before;
   const anyHost = { trace, port: ANY_HOST_PORT };
   const isTypical = trace.packet.header === undefined;
   if ((isTypical && !trace.usesHostAcls) || listSwitchAcls(view, ls).length === 0) return [anyHost];

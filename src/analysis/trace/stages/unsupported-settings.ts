@@ -21,7 +21,7 @@ import { listNetworkOverlaps } from "#deployment/domains/network-overlaps";
 import { listInterconnectionPorts } from "#deployment/ports/resolved-ports";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { TraceState } from "../state/trace-state.ts";
-import { addObstacle } from "../state/trace-state.ts";
+import { addObstacle, recordRowUse } from "../state/trace-state.ts";
 
 /**
  * Records that the rest of the path is uncertain. Any problem found later on the path is also treated as
@@ -77,7 +77,7 @@ export function checkSettings(
   scope: SettingScope = "row",
 ): TraceState {
   if (contents === undefined) return trace;
-  let checked = trace;
+  let checked = recordRowUse(trace, row);
   for (const setting of listSettings(trace.zone.view, row.table, contents)) {
     if (setting.scope !== scope) continue;
     const text = `trace does not simulate ${setting.text} of ${row.table} ${row.name}`;

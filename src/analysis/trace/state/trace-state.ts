@@ -5,6 +5,11 @@
 
 import type { EdgeNetwork } from "#analysis/routing/edge-networks";
 import type { TracePacket } from "#analysis/routing/packet";
+import {
+  describeUnknownColumn,
+  findUnknownColumn,
+  hasUnknownColumns,
+} from "#analysis/routing/unknown-columns";
 import { FAULT_KINDS, isInCategory } from "#core/model/diagnostics/fault-kinds";
 import { listGatewayChassis } from "#core/model/gateways/chassis";
 import type { RowRef } from "#core/model/index";
@@ -21,6 +26,7 @@ import type { ZoneState } from "#deployment/state/deployment-state";
 import { recordChassisSettings, recordTunnel } from "./chassis-dependencies.ts";
 import type { ChassisLocation } from "./dependency-kinds.ts";
 import type { LookupContext } from "./lookups.ts";
+import { isIsolated } from "./lookups.ts";
 import type { TraceObstacle, TraceStep } from "./steps.ts";
 import type { OpenZoneSegment, ZoneSegment } from "./zone-segments.ts";
 import { closeSegment } from "./zone-segments.ts";
@@ -73,6 +79,8 @@ export interface TraceState extends LookupContext, ChassisLocation {
   readonly canCreateConnection: boolean;
   /** Whether the path so far depends on a setting that the simulation does not cover. */
   readonly isGuess: boolean;
+  /** The first unknown column of a row that the packet has used. No stage depends on it. */
+  readonly unknownColumn: TraceObstacle | null;
   /** Whether this is the reply to a request that was not delivered, so that `connections` is incomplete. */
   readonly isHypothetical: boolean;
   /** For a reply, the steps of its request. */
@@ -137,6 +145,7 @@ export function updateTrace(trace: TraceState, changes: Partial<TraceState>): Tr
     connections: trace.connections,
     canCreateConnection: trace.canCreateConnection,
     isGuess: trace.isGuess,
+    unknownColumn: trace.unknownColumn,
     isHypothetical: trace.isHypothetical,
     requestSteps: trace.requestSteps,
     isAnyHost: trace.isAnyHost,
@@ -158,7 +167,18 @@ export function endTrace(trace: TraceState): NextStage[] {
 }
 
 export function addSteps(trace: TraceState, ...steps: readonly TraceStep[]): TraceState {
-  return updateTrace(trace, { steps: [...trace.steps, ...steps] });
+  const added = updateTrace(trace, { steps: [...trace.steps, ...steps] });
+  if (!hasUnknownColumns(trace.zone.view)) return added;
+  const rows = [...steps.map(({ row }) => row), ...(trace.chassis ? [chassisRef(trace.chassis)] : [])];
+  return rows.reduce(recordRowUse, added);
+}
+
+/** Records that the packet uses a row of the current zone, in case the row sets an unknown column. */
+export function recordRowUse(trace: TraceState, row: RowRef | undefined): TraceState {
+  const found = row && trace.unknownColumn === null && findUnknownColumn(trace.zone.view, row);
+  if (!found || isIsolated(trace)) return trace;
+  const fault = describeUnknownColumn(trace.zone.name, found);
+  return updateTrace(trace, { unknownColumn: { ...fault, certain: false, after: trace.steps.length } });
 }
 
 /** Lists the steps in which NAT or a load balancer changed an address. */
@@ -181,7 +201,7 @@ export function addObstacle(
   const met = { zone: trace.zone.name, ...obstacle, after: steps.length, certain };
   const isKnown = obstacles.some(({ cause, row }) => cause === met.cause && row?.uuid === met.row?.uuid);
   return {
-    ...trace,
+    ...recordRowUse(trace, obstacle.row),
     obstacles: isKnown ? obstacles : [...obstacles, met],
     openSegment: openSegment && { ...openSegment, obstacles: [...openSegment.obstacles, met] },
   };

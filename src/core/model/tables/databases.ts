@@ -1,5 +1,7 @@
 /** The names and schema types of the four databases used by a controller. */
 import type { Row, TableName } from "ovsdb-client-ts";
+import { includeUndeclaredColumns } from "ovsdb-client-ts/internal";
+import { isUnknownColumn } from "../../schema/forwarding-settings.ts";
 import { icNb } from "../../schema/ic-nb.ts";
 import { icSb } from "../../schema/ic-sb.ts";
 import { nb } from "../../schema/nb.ts";
@@ -31,7 +33,12 @@ export interface Schemas {
  *
  * @example await OvsdbClient.connect({ remotes: "unix:ovn_ic_nb_db.sock", schema: SCHEMAS.icNb });
  */
-export const SCHEMAS: Schemas = { nb, sb, icNb, icSb };
+export const SCHEMAS: Schemas = {
+  nb: includeUndeclaredColumns(nb, (table, column) => isUnknownColumn("nb", table, column)),
+  sb: includeUndeclaredColumns(sb, (table, column) => isUnknownColumn("sb", table, column)),
+  icNb,
+  icSb,
+};
 /** The table names of a database. */
 export type TableOf<D extends DatabaseName> = TableName<Schemas[D]>;
 /** A row of a table, such as `RowOf<"icSb", "Route">`. */

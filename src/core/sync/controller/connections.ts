@@ -227,8 +227,8 @@ function buildTableRequests<S extends OvsSchema>(
     const unused = DATA_PLANE_COLUMNS[`${database}.${name}`] ?? [];
     if (unused === "all") return { where: false };
     const described = Object.keys(schema.tables[name]?.columns ?? {});
-    const columns =
-      unused.length === 0 ? {} : { columns: described.filter((column) => !unused.includes(column)) };
+    // Without a list, the replica would also monitor the unknown columns of a newer schema.
+    const columns = { columns: described.filter((column) => !unused.includes(column)) };
     if (!SERVER_CONFIG_TABLES.has(name) && !conditional.has(name)) return columns;
     const byUuid = conditional.get(name) === true ? { conditionColumns: ["_uuid"] } : {};
     return { ...columns, where: false, ...byUuid };

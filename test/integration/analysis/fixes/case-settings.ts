@@ -18,6 +18,7 @@ export const CHECKS_WITHOUT_RUNNABLE_FIX: Readonly<Record<string, string>> = {
     "IC0101 IC0105 IC0108 IC0110 IC0111 IC0205 IC0209 IC0210 IC0213 IC0221 IC0402 IC0420 IC0910",
   "the fault is in the underlay, which the testbed does not have": "IC0112 IC0113 IC0114 IC0115",
   "the finding needs a server with an older schema": "IC0901 IC0911",
+  "the finding needs a server with a newer schema": "IC0915",
   "the fix needs a release after 23.03; oracle/analysis/trace/translation.test.ts sends packets with it":
     "IC0306",
   "the commands are those of IC0801, and the finding needs about 1,000 switches": "IC0802",

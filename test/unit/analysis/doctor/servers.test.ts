@@ -58,11 +58,18 @@ const withCertificate = (from: string, until: string) => {
 };
 
 /** Simulates a server with an older schema that has different constraints. */
-const withOldSchema = (rows: Readonly<Record<string, readonly object[]>>) => {
+const withOldSchema = (rows: Readonly<Record<string, readonly object[]>>, version = "1.1.0") => {
   const schema = JSON.parse(JSON.stringify(icSb.schema));
   schema.tables.Encap.columns.type.type.key.enum = ["set", ["geneve", "stt", "vxlan"]];
   delete schema.tables.Route.indexes;
-  return { schema, tables: { ...icSb.tables, ...rows } };
+  schema.version = version;
+  const servers = probe.servers.map((own) => ({ ...own, state: { ...own.state, schemaVersion: version } }));
+  return {
+    schema,
+    server: servers[0]?.state,
+    probe: { ...probe, servers },
+    tables: { ...icSb.tables, ...rows },
+  };
 };
 const getRows = (table: string) => (icSb.tables[table] ?? []).filter(isJsonObject);
 const [route] = getRows("Route");
@@ -179,7 +186,8 @@ const CASES: readonly ServerCase[] = [
     change: withOldSchema({ Encap: [{ ...encap, type: "stt" }, ...encaps] }),
     findings: ["IC0102 error", "IC0105 error", "IC0206 warning", "IC0911 warning"],
     text: "1 row of Encap has type stt: conversion to a newer schema (ovsdb-client convert) will fail",
-    nearMiss: withOldSchema({}),
+    // A value that only a newer schema has.
+    nearMiss: withOldSchema({ Encap: [{ ...encap, type: "stt" }, ...encaps] }, "99.0.0"),
   },
   {
     code: "IC0911",
@@ -210,9 +218,9 @@ test.each([
   expect(fixes.map(({ argv }) => argv.join(" "))).toEqual([command, command]);
 });
 
-test("every server check has a case, except those in checks.test.ts, rbac.test.ts and the fault tests", () => {
+test("every server check has a case, except those in checks.test.ts, rbac.test.ts, newer-schema.test.ts and the fault tests", () => {
   const codes = DOCTOR_CHECKS.map(({ code }) => code).filter((code) => code.startsWith("IC09"));
-  expect([...new Set(CASES.map(({ code }) => code)), "IC0912", "IC0913", "IC0914"]).toEqual(codes);
+  expect([...new Set(CASES.map(({ code }) => code)), "IC0912", "IC0913", "IC0914", "IC0915"]).toEqual(codes);
 });
 
 test("skips the server checks for a snapshot without server information", () => {

@@ -6,6 +6,7 @@ import { chassisSettingFix, icSbctlFix } from "#analysis/fixes/fixes";
 import type { DatabaseName } from "#core/model/index";
 import { SCHEMAS } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
+import { compareNatural } from "#core/util/natural-order";
 import type { Fix } from "#core/util/problem";
 import { isDatabaseDump } from "#deployment/state/database-dump";
 import { getTable } from "#deployment/state/deployment-state";
@@ -28,7 +29,9 @@ export const conversionBlocked = defineCheck({
       if (!isDatabaseDump(reading)) continue;
       const { database, schema } = reading;
       const description: OvsSchema = SCHEMAS[database];
-      const served = parseConstantSchema(schema).tables;
+      const { tables: served, version } = parseConstantSchema(schema);
+      // A schema that is not older than the known one has no known successor.
+      if (compareNatural(version, description.version) >= 0) continue;
       for (const table of parseConstantSchema(description).tables.values()) {
         const old = served.get(table.name);
         if (old === undefined) continue;

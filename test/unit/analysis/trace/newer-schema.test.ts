@@ -1,0 +1,155 @@
+/** Tests the results for the columns and values of a schema that is newer than all known releases. */
+
+import type { JsonObject, JsonValue } from "ovsdb-client-ts";
+import { isJsonObject } from "ovsdb-client-ts/internal";
+import { expect, test } from "vitest";
+import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
+import { evaluateAssertions } from "#analysis/reachability/assertions/assertions";
+import { analyzeReachability, compareReachability, traceTraffic } from "#analysis/reachability/index";
+import { isDatabaseDump } from "#deployment/state/database-dump";
+import type { DeploymentDumps } from "#deployment/state/deployment-state";
+import { DeploymentState } from "#deployment/state/deployment-state";
+import { redactBundle } from "#deployment/state/redact";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
+import { addNb, addPolicies, addRoutes, setNb, setRouter } from "#test/harness/analysis/fixture-mutations";
+import { addAssertion } from "../doctor/cases/ports.ts";
+import { createDeploymentWithVms } from "./fixtures.ts";
+
+/** `DATABASE.TABLE` of az1, and optionally a text in the rows that set the new column. */
+type Target = `${"nb" | "sb"}.${string}`;
+
+const OPTIONAL_FLAG = { key: "boolean", min: 0, max: 1 };
+
+/** Adds a column to a table of az1, and sets it in the selected rows. */
+function buildDumps(
+  changes: readonly FixtureMutation[],
+  target: Target | null,
+  { column = "future", type = OPTIONAL_FLAG as JsonValue, value = false as JsonValue } = {},
+): DeploymentDumps {
+  const fixture = createDeploymentWithVms();
+  for (const change of changes) change(fixture);
+  const { dumps } = fixture;
+  if (target === null) return dumps;
+  const [name = "", text = ""] = target.split(" ");
+  const [database, table] = [name.startsWith("nb") ? "nb" : "sb", name.slice(3)] as const;
+  const [first, ...others] = dumps.zones;
+  const dump = first?.[database];
+  if (first === undefined || dump === undefined || !isDatabaseDump(dump)) throw new Error("az1 was not read");
+  const schema = JSON.parse(JSON.stringify(dump.schema));
+  schema.tables[table].columns[column] = { type };
+  const set = (row: JsonObject) => (JSON.stringify(row).includes(text) ? { ...row, [column]: value } : row);
+  const tables = { ...dump.tables, [table]: dump.tables[table]?.filter(isJsonObject).map(set) ?? [] };
+  return { ...dumps, zones: [{ ...first, [database]: { ...dump, schema, tables } }, ...others] };
+}
+
+const extend = (...args: Parameters<typeof buildDumps>) => new DeploymentState(buildDumps(...args));
+const traceVms = (state: DeploymentState) => traceTraffic(state, { source: "vm1", target: "vm2" }).verdict;
+const listVerdicts = (state: DeploymentState) =>
+  analyzeReachability(state).groups.map(({ verdict }) => verdict);
+const listCodes = (state: DeploymentState) =>
+  runChecks(state, DOCTOR_CHECKS).findings.map(({ code }) => code);
+const addAcl = (action: string, match: string): FixtureMutation[] => [
+  addNb(1, "ACL", { _uuid: "acl", direction: "from-lport", priority: 1, action, match }),
+  setNb(1, "Logical_Switch", "ls1", { acls: ["acl"] }),
+];
+const DISCARD = addRoutes(
+  1,
+  { ip_prefix: "10.0.2.0/25", nexthop: "discard" },
+  { ip_prefix: "10.0.2.128/25", nexthop: "discard" },
+);
+const DROP_POLICY = addPolicies(1, { match: "ip4", action: "drop" });
+const DISABLE = setRouter(1, { enabled: false });
+
+test.each<[Target, ...FixtureMutation[]]>([
+  ["nb.NB_Global"],
+  ["nb.Logical_Switch ts1"],
+  ["nb.Logical_Switch_Port ts1-az2"],
+  ["nb.Logical_Router"],
+  ["nb.Logical_Router_Port lr1-ls1"],
+  ["nb.Logical_Router_Static_Route"],
+  ["nb.Gateway_Chassis"],
+  ["nb.Logical_Router_Policy", addPolicies(1, { match: "ip4", action: "allow" })],
+  ["nb.ACL", ...addAcl("allow", "ip4")],
+  ["nb.ACL", ...addAcl("pass", "ip4")],
+  ["nb.Address_Set", addNb(1, "Address_Set", { name: "set" }), ...addAcl("allow", "ip4.src == $set")],
+  ["sb.Port_Binding cr-lr1-ts1"],
+  ["sb.Datapath_Binding"],
+  ["sb.Chassis host1"],
+  ["sb.Encap 10.255.0.1"],
+])("a new column of %s makes a working path unknown (case %#)", (target, ...changes) => {
+  const state = extend(changes, target);
+  expect(traceVms(extend(changes, null))).toBe("reachable");
+  expect(traceVms(state)).toBe("unknown");
+  expect(listVerdicts(state)).toContain("unknown");
+  expect(listCodes(state).filter((code) => code === "IC0915")).toHaveLength(1);
+});
+
+test.each<[string, JsonValue, JsonValue]>([
+  ["future", OPTIONAL_FLAG, ["set", []]],
+  ["future", "boolean", false],
+  ["future", "integer", 0],
+  ["future", "string", ""],
+  ["future", { key: "string", value: "string", min: 0, max: "unlimited" }, ["map", []]],
+  ["copp", "string", "a known column without effect"],
+])("column %s of type %j has no effect with the value %j", (column, type, value) => {
+  const state = extend([], "nb.Logical_Router", { column, type, value });
+  expect([traceVms(state), listCodes(state)]).toEqual(["reachable", []]);
+});
+
+test("a new column affects only the paths that use its row", () => {
+  const policies = addPolicies(
+    1,
+    { priority: 2, match: "ip4.dst == 10.0.2.0/25", action: "allow" },
+    { priority: 1, match: "ip4.dst == 10.0.2.128/25", action: "allow" },
+  );
+  const state = extend([policies], "nb.Logical_Router_Policy 10.0.2.128");
+  expect(traceVms(state)).toBe("reachable");
+  expect(listVerdicts(state)).toContain("unknown");
+  const unused = extend(
+    [addRoutes(1, { ip_prefix: "10.9.0.0/24", nexthop: "discard" })],
+    "nb.Logical_Router_Static_Route 10.9.0.0",
+  );
+  expect(listVerdicts(unused)).not.toContain("unknown");
+});
+
+test("a fault and a lost path are found despite a new column", () => {
+  const [before, after] = [extend([], "nb.NB_Global"), extend([DISABLE], "nb.NB_Global")];
+  expect(traceVms(after)).toBe("unreachable");
+  expect(listVerdicts(after)).toEqual(listVerdicts(extend([DISABLE], null)));
+  const summarize = (old: DeploymentState, now: DeploymentState) =>
+    compareReachability(old, now).map(({ effect, grade }) => `${effect} ${grade}`);
+  expect(summarize(before, after)).toEqual(summarize(extend([], null), extend([DISABLE], null)));
+  expect(compareReachability(after, before).map((change) => change.after)).toEqual(["unknown", "unknown"]);
+});
+
+test.each<[string, string, Target, string, ...FixtureMutation[]]>([
+  ["unreachable", "satisfied", "nb.Logical_Router", "unknown", DISCARD],
+  ["unreachable", "satisfied", "nb.Logical_Router_Static_Route 10.0.2.128", "unknown", DISCARD],
+  ["unreachable", "satisfied", "nb.Logical_Router_Policy", "unknown", DROP_POLICY],
+  ["unreachable", "satisfied", "nb.ACL", "unknown", ...addAcl("drop", "ip4")],
+  ["unreachable", "satisfied", "nb.Logical_Switch_Port vm1", "unknown", ...addAcl("drop", "ip4")],
+  ["unreachable", "satisfied", "nb.Logical_Switch ts1", "satisfied", DROP_POLICY],
+  ["unreachable", "violated", "nb.Logical_Router", "violated"],
+  ["reachable", "satisfied", "nb.Logical_Router", "unknown"],
+  ["reachable", "violated", "nb.Logical_Router", "violated", DROP_POLICY],
+])(
+  "an assertion %s that is %s, with a new column of %s, is %s",
+  (expected, plain, target, extended, ...changes) => {
+    const assert: FixtureMutation = (fixture) => addAssertion(fixture, { expect: expected });
+    const states = [null, target].map(
+      (own) => evaluateAssertions(extend([...changes, assert], own))[0]?.state,
+    );
+    expect(states).toEqual([plain, extended]);
+  },
+);
+
+test.each<[JsonValue, JsonValue, string]>([
+  ["integer", 4711, "unknown"],
+  ["integer", 0, "reachable"],
+  [{ key: "string", min: 0, max: "unlimited" }, ["set", ["4711", "x4711"]], "unknown"],
+])("a support bundle hides a new secret column of type %j with the value %j", (type, value, verdict) => {
+  const dumps = buildDumps([], "nb.Logical_Router", { column: "password", type, value });
+  const redacted = redactBundle({ dumps, reports: new Map() }).dumps;
+  expect(JSON.stringify(redacted.zones[0]?.nb)).not.toMatch(/\b4711\b/);
+  expect(traceVms(new DeploymentState(redacted))).toBe(verdict);
+});
