@@ -1,50 +1,32 @@
-/**
- * Lists the traffic of one router that needs no transit: between its networks, its uplinks and the routers next to
- * it, and to its NAT addresses and VIPs.
- */
-
-import type { EdgeNetwork } from "#analysis/routing/edge-networks";
-import { findEdgeNetwork, getEdgeNetworks } from "#analysis/routing/edge-networks";
+import { findEdgeNetwork } from "#analysis/routing/edge-networks";
 import type { TraceService } from "#analysis/routing/packet";
-import { listProbeAddresses } from "#analysis/routing/transit-routes";
-import type { TraceEndpoint } from "#analysis/trace/index";
+import type { NatRule, TraceEndpoint } from "#analysis/trace/index";
 import {
   createNetworkEndpoint,
   getChassisClass,
   indexLoadBalancers,
-  listHostChassis,
   listNatRules,
 } from "#analysis/trace/index";
-import { findRedirectChassis } from "#core/model/gateways/chassis";
+import { findBoundChassis } from "#core/model/gateways/chassis";
 import type { RowRef, ZoneView } from "#core/model/index";
-import {
-  hasGatewayChassis,
-  listRouterPorts,
-  loadBalancerRef,
-  memoizePerPass,
-  routerRef,
-} from "#core/model/index";
-import { findAttachedSwitch, getRouterAddresses } from "#core/model/routing/next-hops";
-import { findPeerRouterPort, listSwitchPorts } from "#core/model/workloads/switch-ports";
-import { hostKeys } from "#core/net/port-addresses";
-import type { Address, Prefix } from "#core/net/prefix";
-import { formatAddress, isLinkLocal, prefixContains } from "#core/net/prefix";
-import { parseVip } from "#core/net/vips";
-import type { LogicalRouter, LogicalRouterPort, LogicalSwitch } from "#core/schema/nb";
-import { groupByKeys, selectDistinct } from "#core/util/group-by";
+import { listRouterPorts, loadBalancerRef, routerRef } from "#core/model/index";
+import { getRouterAddresses } from "#core/model/routing/next-hops";
+import { findPortsByAddressKey } from "#core/model/workloads/switch-ports";
+import type { Address } from "#core/net/prefix";
+import { formatAddress, formatPrefix } from "#core/net/prefix";
+import { parseVip, splitBackends } from "#core/net/vips";
+import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import { compareNatural } from "#core/util/natural-order";
 import { isInterconnectionPort } from "#deployment/ports/resolved-ports";
 
-/** A host, a NAT address or a VIP. It has no rows, so that it can be located in another state. */
-export interface FlowEnd {
-  /** The UUID of the router that leads to the address. */
-  readonly router: string;
-  readonly address: Address;
-  /** The network or address, for messages. */
-  readonly label: string;
-  /** Set for a NAT address or a VIP, which belongs to the router even if it lies in one of its networks. */
-  readonly isAtRouter?: true;
-}
+import type { FlowEnd } from "./router-hosts.ts";
+import {
+  listHosts,
+  listInsideAddresses,
+  listNeighborHosts,
+  selectExamples,
+  selectPartners,
+} from "./router-hosts.ts";
 
 /** A request and its reply. */
 export interface RouterFlow {
@@ -56,14 +38,8 @@ export interface RouterFlow {
   readonly rule?: RowRef;
 }
 
-interface Host extends FlowEnd {
-  readonly port: LogicalRouterPort;
-  /** Equal for the hosts that a router's gateway ports affect alike. */
-  readonly hostClass: string;
-}
-
 /**
- * Lists the flows that stand for a router's traffic. Each network and rule is paired with a few hosts of each class,
+ * Lists the flows that stand for a router's traffic. Each network, and each class of rules, is paired with a few hosts of each class,
  * so the number of flows grows linearly with the size of the router.
  */
 export function listRouterFlows(view: ZoneView, router: LogicalRouter): RouterFlow[] {
@@ -86,7 +62,7 @@ export function listRouterFlows(view: ZoneView, router: LogicalRouter): RouterFl
       ]),
   );
   const translated = ports.flatMap((port) =>
-    listNatRules(view, router, port).flatMap(({ nat, row: rule, external, logical }) => {
+    selectNatRules(view, router, port).flatMap(({ nat, row: rule, external, logical }) => {
       const others = listPartners(external);
       const outside = others.filter((partner) => partner.port === port || partner.router !== router._uuid);
       const inside = listInsideAddresses(view, router, logical, own);
@@ -99,21 +75,17 @@ export function listRouterFlows(view: ZoneView, router: LogicalRouter): RouterFl
       ];
     }),
   );
-  const balanced = [...indexLoadBalancers(view, router).vips.values()]
-    .flat()
-    .flatMap(({ loadBalancer, text, port }) => {
-      const address = parseVip(text);
-      if (address === null) return [];
-      const to = { ...createEnd(address, text), isAtRouter: true } as const;
-      const protocol = loadBalancer.protocol === "udp" ? "udp" : "tcp";
-      const service = port === null ? {} : ({ service: { protocol, port } } as const);
-      return listPartners(address).map((from) => ({
-        from,
-        to,
-        ...service,
-        rule: loadBalancerRef(loadBalancer),
-      }));
-    });
+  const balanced = selectVips(view, router).flatMap(({ loadBalancer, text, port, address }) => {
+    const to = { ...createEnd(address, text), isAtRouter: true } as const;
+    const protocol = loadBalancer.protocol === "udp" ? "udp" : "tcp";
+    const service = port === null ? {} : ({ service: { protocol, port } } as const);
+    return listPartners(address).map((from) => ({
+      from,
+      to,
+      ...service,
+      rule: loadBalancerRef(loadBalancer),
+    }));
+  });
   return [...routed, ...translated, ...balanced];
 }
 
@@ -127,100 +99,38 @@ export function locateFlowEnd(zone: string, view: ZoneView, end: FlowEnd): Trace
   return { at: { zone, row: routerRef(router) }, addresses: [address], target };
 }
 
-/** Returns one host on each of a router's networks, in a stable order. */
-function listHosts(view: ZoneView, router: LogicalRouter): Host[] {
-  return [...getEdgeNetworks(view, router)]
-    .sort(([left], [right]) => compareNatural(left, right))
-    .flatMap(([label, network]) => {
-      const address = findHostAddress(view, router, network);
-      if (address === undefined) return [];
-      const { port, kind } = network;
-      const ls = findAttachedSwitch(view, port);
-      const chassis = ls === undefined ? [] : listHostChassis(view, ls);
-      const traits = [
-        kind,
-        address.family,
-        hasGatewayChassis(port) ? port.name : [...port.options],
-        chassis.map((row) => row && getChassisClass(view, row)),
-      ];
-      return { router: router._uuid, address, label, port, hostClass: JSON.stringify(traits) };
-    });
+function selectNatRules(view: ZoneView, router: LogicalRouter, port: LogicalRouterPort): NatRule[] {
+  const rules = listNatRules(view, router, port).toSorted((a, b) => compareNatural(a.row.name, b.row.name));
+  return selectExamples(rules, ({ nat, external, logical }) => [
+    [nat.type, nat.match, [...nat.options], nat.gateway_port, nat.allowed_ext_ips, nat.exempted_ext_ips],
+    [nat.external_mac === null, logical.length],
+    [external, logical].map((address) => describePlace(view, router, address)),
+  ]);
 }
 
-/** A default route stands for the Internet, and its own first address is not a valid source. */
-const INTERNET_PREFIXES: Readonly<Record<4 | 6, Prefix>> = {
-  4: { family: 4, words: [0xc0000200], length: 24 },
-  6: { family: 6, words: [0x20010db8, 0xffff0000, 0, 0], length: 48 },
-};
-
-function findHostAddress(view: ZoneView, router: LogicalRouter, network: EdgeNetwork): Address | undefined {
-  const { prefix } = network;
-  if (isLinkLocal(prefix) && prefix.family === 6) return undefined;
-  const preferred = prefix.length === 0 ? listProbeAddresses(INTERNET_PREFIXES[prefix.family]) : [];
-  return [...preferred, ...listProbeAddresses(prefix)].find(
-    (address) => findEdgeNetwork(view, router, address) === network && !isRouterOwned(view, router, address),
-  );
-}
-
-/** Checks whether an address belongs to the router itself, to one of its NAT rules or to one of its VIPs. */
-function isRouterOwned(view: ZoneView, router: LogicalRouter, address: Address): boolean {
-  const key = formatAddress(address);
-  return (
-    getRouterAddresses(view, router).has(key) ||
-    indexLoadBalancers(view, router).vips.has(key) ||
-    getNatAddresses(view, router).has(key)
-  );
-}
-
-const getNatAddresses = memoizePerPass(
-  (view: ZoneView, router: LogicalRouter) =>
-    new Set(hostKeys(view.nb.NAT.follow(router.nat).map(({ external_ip: address }) => address))),
-);
-
-/** Returns an address to which a NAT rule applies, on one of the router's networks. */
-function listInsideAddresses(view: ZoneView, router: LogicalRouter, logical: Prefix, hosts: readonly Host[]) {
-  const candidates = listProbeAddresses(logical).filter((address) => {
-    const network = findEdgeNetwork(view, router, address);
-    return network !== undefined && !hasGatewayChassis(network.port) && !isRouterOwned(view, router, address);
+function selectVips(view: ZoneView, router: LogicalRouter) {
+  const vips = [...indexLoadBalancers(view, router).vips.values()]
+    .flat()
+    .sort((left, right) => compareNatural(left.text, right.text))
+    .flatMap((vip) => [parseVip(vip.text) ?? []].flat().map((address) => ({ ...vip, address })));
+  return selectExamples(vips, ({ loadBalancer, text, port, address }) => {
+    const backends = splitBackends(loadBalancer.vips.get(text) ?? "").flatMap((key) => parseVip(key) ?? []);
+    return [
+      [loadBalancer.protocol, [...loadBalancer.options], loadBalancer.health_check.length, port === null],
+      describePlace(view, router, address),
+      [...new Set(backends.map((backend) => describePlace(view, router, backend)))].sort(),
+    ];
   });
-  if (candidates.length > 0) return candidates.slice(0, 1);
-  const host = hosts.find(
-    ({ port, address }) => !hasGatewayChassis(port) && prefixContains(logical, address),
-  );
-  return host === undefined ? [] : [host.address];
 }
 
-/** Keeps two hosts of each class, because a host cannot be its own partner. */
-function selectPartners(hosts: readonly Host[]): Host[] {
-  const byClass = groupByKeys(hosts, ({ hostClass }) => [hostClass]);
-  return [...byClass.values()].flatMap((members) => members.slice(0, 2));
-}
-
-/** Selects the partners behind the routers at the other end of a port's link, or on its switch. */
-function listNeighborHosts(view: ZoneView, port: LogicalRouterPort): readonly Host[] {
-  const ls = findAttachedSwitch(view, port);
-  const peer = view.nbIndexes.routerPortByName.get(port.peer);
-  return ls === undefined ? selectPartners(listHostsBehind(view, peer)) : listHostsBehindSwitch(view, ls);
-}
-
-/** All routers of a zone can share the switch of their uplinks. */
-const listHostsBehindSwitch = memoizePerPass((view: ZoneView, ls: LogicalSwitch) =>
-  selectPartners(
-    listSwitchPorts(view, ls)
-      .flatMap((link) => findPeerRouterPort(view, link) ?? [])
-      .sort((left, right) => compareNatural(left.name, right.name))
-      .flatMap((port) => listHostsBehind(view, port)),
-  ),
-);
-
-/** Returns one host of each class that reaches a switch or link through a router port. */
-function listHostsBehind(view: ZoneView, port: LogicalRouterPort | undefined): Host[] {
-  const router = port && view.nbIndexes.routerByPort.get(port._uuid);
-  if (port === undefined || router === undefined) return [];
-  const place = JSON.stringify([findRedirectChassis(view, port.name)?.name, router.nat.length > 0]);
-  const hosts = listHosts(view, router).filter((host) => host.port !== port);
-  return selectDistinct(hosts, ({ hostClass }) => hostClass).map((host) => ({
-    ...host,
-    hostClass: place + host.hostClass,
-  }));
+/** Returns a key that is equal for the addresses of one network whose ports are on chassis of one class. */
+function describePlace(view: ZoneView, router: LogicalRouter, address: Address): string {
+  const key = formatAddress(address);
+  const chassis = findPortsByAddressKey(view, key).map(({ name }) => findBoundChassis(view, name));
+  const network = findEdgeNetwork(view, router, address);
+  return JSON.stringify([
+    network ? formatPrefix(network.prefix) : address.family,
+    getRouterAddresses(view, router).has(key),
+    chassis.map((row) => row && getChassisClass(view, row)),
+  ]);
 }
