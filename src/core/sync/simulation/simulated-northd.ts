@@ -3,7 +3,7 @@
  * bindings and ovn-controller claims them. The tunnel keys are arbitrary until `applyRequestedKeys` has run.
  */
 
-import { findRedirectBinding, isGatewayRouter } from "#core/model/gateways/chassis";
+import { findRedirectBinding, getPinnedChassis, isGatewayRouter } from "#core/model/gateways/chassis";
 import {
   findPreferredGateway,
   listAssignedGateways,
@@ -66,11 +66,12 @@ export async function bindChangedTransitPorts(zone: SimulatedZone, original: Zon
     if (router.enabled === false) continue;
     const mac = [[peer.mac, ...peer.networks].join(" ")];
     const datapath = [router._uuid, "logical-router"] as const;
+    const link = describeLink(view, router);
     writer.write(port.name, parent._uuid, "logical-switch", {
-      type: "patch",
+      ...link,
       options: { [PEER_OPTION.name]: peer.name },
     });
-    writer.write(peer.name, ...datapath, { type: "patch", options: { [PEER_OPTION.name]: port.name }, mac });
+    writer.write(peer.name, ...datapath, { ...link, options: { [PEER_OPTION.name]: port.name }, mac });
     writeRedirectBinding(writer, view, original, router, peer);
     writeSwitchRedirectBinding(writer, view, original, port);
   }
@@ -118,6 +119,14 @@ export async function bindRemainingPorts(zone: SimulatedZone, original: ZoneView
       writeSwitchRedirectBinding(writer, view, original, port);
   }
   await writer.commit();
+}
+
+/** Returns the columns of both ends of a router's link. The chassis of a gateway router claims them (ovn-sb(5)). */
+function describeLink({ sbIndexes }: ZoneView, router: LogicalRouter) {
+  const pinned = getPinnedChassis(router);
+  return pinned === null
+    ? { type: "patch", chassis: null }
+    : { type: "l3gateway", chassis: sbIndexes.chassisByName.get(pinned)?._uuid ?? null };
 }
 
 function writeRedirectBinding(

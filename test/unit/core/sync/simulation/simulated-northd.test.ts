@@ -87,6 +87,8 @@ function describeBindings({ sb }: ZoneView): string {
 
 const LINK = "lrp:patch lsp:patch";
 const on = (chassis: string) => `cr-lrp:chassisredirect@${chassis} cr-lsp:chassisredirect@${chassis} ${LINK}`;
+const PINNED_LINK = "lrp:l3gateway@gw1 lsp:l3gateway@gw1";
+const PINNED_ROUTER = { router: { options: { chassis: "gw1" } } };
 const UNBOUND = { bindings: [] };
 
 test.each<[string, string, Variant, Variant]>([
@@ -101,7 +103,8 @@ test.each<[string, string, Variant, Variant]>([
   ["the removal of the active gateway", on("gw1"), {}, { gateways: ["gw1"] }],
   ["a remote chassis as the first gateway", on("gw1"), {}, { gateways: ["far", "gw1"] }],
   ["the removal of all gateways", LINK, {}, { gateways: [] }],
-  ["a router that becomes a gateway router", LINK, {}, { router: { options: { chassis: "gw1" } } }],
+  ["a router that becomes a gateway router", PINNED_LINK, {}, PINNED_ROUTER],
+  ["a new link of a gateway router", PINNED_LINK, { port: null }, { ...UNBOUND, ...PINNED_ROUTER }],
 ])("the transit ports after %s are %j", async (_, expected, before, after) => {
   const zone = simulateZone(buildZone(after));
   await bindChangedTransitPorts(zone, buildZone(before).view);
