@@ -59,6 +59,9 @@ export function decodeFrame(frame: Buffer, segment: Segment): PacketHeader | nul
   if (ip[isV4 ? 9 : 6] !== getProtocolNumber(segment.protocol, isV4)) return null;
   const [start, size] = isV4 ? [12, 4] : [8, 16];
   const transport = ip.subarray(start + 2 * size);
+  // A batch has many frames of other flows, and the complete comparison is slow.
+  if (segment.tcp ? transport.readUInt32BE(4) !== segment.tcp.sequence : !transport.includes(segment.payload))
+    return null;
   const [sourceOffset, destinationOffset] = getPortOffsets(segment.protocol);
   const header = {
     source: decodeAddress(ip.subarray(start, start + size)),

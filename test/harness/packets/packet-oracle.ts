@@ -43,6 +43,8 @@ export interface PacketHost {
    * different zones.
    */
   readonly gatewayMac: string;
+  /** Separates the hosts of two networks whose gateways have the same MAC. Default: none. */
+  readonly network?: string;
 }
 
 /** Lists the addresses for which a host accepts packets. */
@@ -106,6 +108,8 @@ export interface PacketArrival {
 interface Delivery {
   readonly host: PacketHost;
   readonly frame: Buffer;
+  /** Whether the frame is addressed to the host's MAC. */
+  readonly isAccepted: boolean;
 }
 
 const CHASSIS_PER_ZONE = 2;
@@ -215,6 +219,25 @@ export class PacketOracle {
    * UDP or ICMP echo flow is a request and its reply. Await each flow before sending the next.
    */
   async send(flow: PacketFlow): Promise<FlowOutcome> {
+    const exchange = this.#exchangeSegments(flow);
+    let step = exchange.next();
+    while (!step.done) step = exchange.next(await this.#transmit([step.value]));
+    return step.value;
+  }
+
+  /** Like `send`, but sends the packets of many flows at once. The source ports must be unique. */
+  async sendAll(flows: readonly PacketFlow[]): Promise<FlowOutcome[]> {
+    const exchanges = flows.map((flow) => this.#exchangeSegments(flow));
+    let steps = exchanges.map((exchange) => exchange.next());
+    while (steps.some(({ done }) => !done)) {
+      const deliveries = await this.#transmit(steps.flatMap((step) => (step.done ? [] : step.value)));
+      steps = steps.map((step, i) => (step.done ? step : (exchanges[i]?.next(deliveries) ?? step)));
+    }
+    return steps.flatMap((step) => (step.done ? step.value : []));
+  }
+
+  /** Yields each packet of a flow. The caller transmits the packet, and passes the deliveries back. */
+  *#exchangeSegments(flow: PacketFlow): Generator<SinglePacket, FlowOutcome, Delivery[]> {
     const { from, to, protocol, port = 0 } = flow;
     const client = this.#hosts.find(({ name }) => name === from);
     const source = client?.addresses.find((address) => isIPv4(address) === isIPv4(to));
@@ -239,15 +262,13 @@ export class PacketOracle {
         // If no server received the request, only a router can reply. In that case, the reply has already
         // been delivered.
         if (server !== undefined)
-          deliveries = await this.#transmit([
-            { sender: server.host, header: reverseHeader(server.header), segment },
-          ]);
+          deliveries = yield { sender: server.host, header: reverseHeader(server.header), segment };
         const header = findReceiver(deliveries, segment, client)?.header ?? null;
         reply ??= header;
         if (server === undefined && header === null) return finish(protocol === "tcp" ? "SYN" : "request");
         if (!isDeepStrictEqual(header, reverseHeader(sent))) return finish(name);
       } else {
-        deliveries = await this.#transmit([{ sender: client, header: sent, segment }]);
+        deliveries = yield { sender: client, header: sent, segment };
         const receiver = findReceiver(deliveries, segment, server?.host);
         server ??= receiver;
         if (!isDeepStrictEqual(receiver, server)) return finish(name);
@@ -262,8 +283,8 @@ export class PacketOracle {
    */
   async sendBatch(packets: readonly SinglePacket[]): Promise<PacketArrival[][]> {
     const length = packets[0]?.segment.payload.length ?? 0;
-    const deliveries = groupByKeys(await this.#transmit(packets), ({ host, frame }) =>
-      host.mac === getDestinationMac(frame) ? [frame.subarray(-length).toString()] : [],
+    const deliveries = groupByKeys(await this.#transmit(packets), ({ frame, isAccepted }) =>
+      isAccepted ? [frame.subarray(-length).toString()] : [],
     );
     return packets.map(({ segment }) =>
       (deliveries.get(segment.payload) ?? []).flatMap(({ host, frame }) => {
@@ -287,8 +308,11 @@ export class PacketOracle {
     const queue: { chassis: DummyChassis; port: string; frame: Buffer }[] = [];
     const enqueue = (port: string, frame: Buffer, receives: (chassis: DummyChassis) => boolean) =>
       queue.push(...this.#chassis.filter(receives).map((chassis) => ({ chassis, port, frame })));
-    const deliver = (frame: Buffer, receives: (host: PacketHost) => boolean) =>
-      deliveries.push(...this.#hosts.filter(receives).map((host) => ({ host, frame })));
+    const deliver = (frame: Buffer, receives: (host: PacketHost) => boolean) => {
+      const mac = getDestinationMac(frame);
+      for (const host of this.#hosts.filter(receives))
+        deliveries.push({ host, frame, isAccepted: host.mac === mac });
+    };
     const floodUplink = (frame: Buffer, zone: string, origin?: DummyChassis) => {
       enqueue(UPLINK_PORT, frame, (chassis) => chassis.zone.name === zone && chassis !== origin);
       deliver(frame, (host) => host.zone === zone && host.chassis === null);
@@ -296,7 +320,9 @@ export class PacketOracle {
     for (const { sender, header, segment } of packets) {
       const neighbor = this.#hosts.find(
         (host) =>
-          host.gatewayMac === sender.gatewayMac && listOwnAddresses(host).includes(header.destination),
+          host.gatewayMac === sender.gatewayMac &&
+          host.network === sender.network &&
+          listOwnAddresses(host).includes(header.destination),
       );
       const first = encodeFrame(sender.mac, neighbor?.mac ?? sender.gatewayMac, header, segment);
       if (sender.chassis === null) floodUplink(first, sender.zone);
@@ -394,8 +420,8 @@ export class PacketOracle {
 
 /** Finds the host that accepts a segment. If `only` is given, other hosts are ignored. */
 function findReceiver(deliveries: readonly Delivery[], segment: Segment, only?: PacketHost) {
-  for (const { host, frame } of deliveries) {
-    if (host !== (only ?? host) || host.mac !== getDestinationMac(frame)) continue;
+  for (const { host, frame, isAccepted } of deliveries) {
+    if (!isAccepted || host !== (only ?? host)) continue;
     const header = decodeFrame(frame, segment);
     if (header !== null && listOwnAddresses(host).includes(header.destination)) return { host, header };
   }
