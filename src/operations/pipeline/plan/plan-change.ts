@@ -244,7 +244,7 @@ export async function planChange(
  * Runs the controllers after the steps of a plan. A step can edit a row that only a controller creates. Its
  * prerequisite then inserts a placeholder, which the controller replaces, so the step is applied again to the new row.
  */
-async function convergeAfterSteps(
+export async function convergeAfterSteps(
   simulation: SimulatedDeployment,
   steps: readonly PlanStep[],
   reconcilers: readonly Reconciler[],

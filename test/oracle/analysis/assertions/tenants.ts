@@ -190,6 +190,6 @@ function generateTenant(
   };
 }
 
-function appendLength(address: string): string {
+export function appendLength(address: string): string {
   return `${address}/${getFamily(address) === 4 ? 24 : 64}`;
 }

@@ -73,7 +73,10 @@ export function findNamingImpact(
 }
 
 /** Checks whether a plan lists the path of a flow as lost or unknown. */
-export function isNamedByPaths(paths: readonly PathImpact[], { packet }: Flow): boolean {
+export function isNamedByPaths(
+  paths: readonly PathImpact[],
+  packet: { readonly source: string; readonly destination: string },
+): boolean {
   const contains = (networks: readonly { readonly prefix: string }[], address: string) =>
     networks.some(({ prefix }) => mentionsPrefixOf(prefix, address));
   return paths
@@ -82,7 +85,7 @@ export function isNamedByPaths(paths: readonly PathImpact[], { packet }: Flow): 
 }
 
 /** Checks whether any prefix in `text` covers an address. `text` is a single prefix or a match expression. */
-function mentionsPrefixOf(text: string, address: string): boolean {
+export function mentionsPrefixOf(text: string, address: string): boolean {
   const family = isIP(address) === 6 ? "ipv6" : "ipv4";
   return text.split(/[\s(){},]+/).some((word) => {
     const [network = "", length = family === "ipv6" ? 128 : 32] = word.split("/");

@@ -164,7 +164,7 @@ export class Sequence {
       coverage.judgedFlows++;
       const after = allAfter.get(flow) ?? [];
       if (getArrivalSource(after) === source) return [];
-      const kind = isNamedByPaths(paths, flow)
+      const kind = isNamedByPaths(paths, flow.packet)
         ? "path"
         : findNamingImpact(impact, { flow, before, after })?.kind;
       if (kind === undefined)
