@@ -66,9 +66,11 @@ test.each<[string, FixtureMutation]>([
   expect(paths.flatMap(({ checks }) => checks.flatMap((check) => check.reason ?? []))).toEqual([reason]);
 });
 
-test.each(REFUSALS)("a port that is refused with %s does not fail the other zone (case %#)", (_, mutate) => {
+test.each(REFUSALS)("a port that is refused with %s fails no other zone (case %#)", (reason, mutate) => {
   const { zones } = computeStatus(build(mutate));
-  expect(zones.filter(({ state }) => state === "failed").map(({ name }) => name)).not.toContain("az1");
+  // A withdrawn port counts against its router instead of its zone.
+  const expected = reason === "port-withdrawn" ? [] : ["az2"];
+  expect(zones.filter(({ state }) => state === "failed").map(({ zone }) => zone)).toEqual(expected);
 });
 
 test("the fault of an unpublished port has the refusal as its first cause", () => {
