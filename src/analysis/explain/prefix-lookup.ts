@@ -2,6 +2,7 @@
 
 import type { ZoneView } from "#core/model/index";
 import { listStaticRoutes, networkKey, STATIC_ROUTES_BY_NETWORK } from "#core/model/index";
+import { matchesDestination, matchesSource } from "#core/model/tables/enumerations";
 import type { Address, Prefix } from "#core/net/prefix";
 import { clearHostBits, formatPrefix, parseAddress, parsePrefix, prefixContains } from "#core/net/prefix";
 import type { LogicalRouter } from "#core/schema/nb";
@@ -77,7 +78,8 @@ export function createLazyNetworks(domain: DomainRows, written?: ReadonlySet<str
 export function* listRoutePrefixes(domain: DomainRows): Generator<string, void, void> {
   for (const route of domain.listRoutes()) yield route.ip_prefix;
   for (const { view, router } of domain.listRouters())
-    for (const route of listStaticRoutes(view, router)) if (route.policy !== "src-ip") yield route.ip_prefix;
+    for (const route of listStaticRoutes(view, router))
+      if (matchesDestination(route.policy)) yield route.ip_prefix;
 }
 
 function collectNetworks(domain: DomainRows, written: Iterable<string>): Prefix[] {
@@ -97,7 +99,7 @@ function collectNetworks(domain: DomainRows, written: Iterable<string>): Prefix[
  */
 function isSourcePrefix(view: ZoneView, router: LogicalRouter, network: string): boolean {
   return (
-    STATIC_ROUTES_BY_NETWORK.find(view, router, network).some(({ policy }) => policy === "src-ip") &&
+    STATIC_ROUTES_BY_NETWORK.find(view, router, network).some(({ policy }) => matchesSource(policy)) &&
     selectBestRoute(view, router, network).candidates.length === 0
   );
 }

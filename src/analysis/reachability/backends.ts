@@ -7,6 +7,7 @@ import type { Fault } from "#core/model/diagnostics/faults";
 import type { RowRef } from "#core/model/index";
 import { listLoadBalancers, loadBalancerRef, memoizeByIdentity } from "#core/model/index";
 import { findAttachedSwitch } from "#core/model/routing/next-hops";
+import { getTracedProtocol } from "#core/model/tables/enumerations";
 import type { Address, Prefix } from "#core/net/prefix";
 import { formatAddress } from "#core/net/prefix";
 import { parseVip, parseVipPort, splitBackends } from "#core/net/vips";
@@ -199,7 +200,8 @@ function selectVips(
   { vips, protocol }: LoadBalancer,
   isRemote: (backend: Address) => boolean,
 ): Vip[] {
-  if (protocol === "sctp") return [];
+  const traced = getTracedProtocol(protocol);
+  if (traced === null) return [];
   const byNetworks = new Map<string, Vip>();
   for (const [text, backends] of vips) {
     const address = parseVip(text);
@@ -209,7 +211,7 @@ function selectVips(
       .filter(isRemote);
     const networks = [...new Set(remote.map((backend) => getBackendNetwork(domain, backend)))].sort();
     if (address === null || networks.length === 0) continue;
-    const service = port === null ? null : ({ protocol: protocol === "udp" ? "udp" : "tcp", port } as const);
+    const service = port === null ? null : { protocol: traced, port };
     byNetworks.set(networks.join(), { text, address, service, networks });
   }
   return [...byNetworks.values()];

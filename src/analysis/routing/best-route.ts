@@ -18,6 +18,7 @@ import {
 import type { NorthdRelease } from "#core/model/releases/releases";
 import { detectNorthdRelease, hasBehavior } from "#core/model/releases/releases";
 import { DISCARD_NEXTHOP, findOutputPort } from "#core/model/routing/next-hops";
+import { matchesDestination } from "#core/model/tables/enumerations";
 import { ORIGIN_OPTION, OVERRIDE_CONNECTED_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterStaticRoute } from "#core/schema/nb";
 import { groupByKeys } from "#core/util/group-by";
@@ -128,8 +129,8 @@ const RANK_OVERRIDING_STATIC = 10;
 const RANK_OVERRIDING_CONNECTED = 8;
 
 function rankStaticRoutes(view: ZoneView, router: LogicalRouter, network: string): RankedRoute[] {
-  const routes = STATIC_ROUTES_BY_NETWORK.find(view, router, network).filter(
-    ({ policy }) => policy !== "src-ip",
+  const routes = STATIC_ROUTES_BY_NETWORK.find(view, router, network).filter(({ policy }) =>
+    matchesDestination(policy),
   );
   return omitRouteCopies(routes).map((route) => {
     const rank = getOriginRank(view, route);

@@ -4,6 +4,7 @@ import { isGatewayRouter } from "#core/model/gateways/chassis";
 import type { RowRef, ZoneView } from "#core/model/index";
 import { isLearnedRoute, listRouterPorts, listStaticRoutes, normalizeRouteName } from "#core/model/index";
 import { findAdjacentRouterPort, listPolicyNexthops } from "#core/model/routing/next-hops";
+import { matchesSource } from "#core/model/tables/enumerations";
 import { isOnTransitSwitch } from "#core/model/transit/transit-ports";
 import type { Address, Prefix } from "#core/net/prefix";
 import { formatAddress, parseRoutePrefix, prefixContains } from "#core/net/prefix";
@@ -103,7 +104,7 @@ export function describeDiversion(
 function groupSourceRoutes(view: ZoneView, router: LogicalRouter): PrefixGroup[] {
   const groups = new Map<string, Prefix[]>();
   for (const route of listStaticRoutes(view, router)) {
-    const prefix = route.policy === "src-ip" ? parseRoutePrefix(route.ip_prefix) : null;
+    const prefix = matchesSource(route.policy) ? parseRoutePrefix(route.ip_prefix) : null;
     if (prefix === null) continue;
     const key = describeRouteShape(route, prefix);
     getOrCreate(groups, key, () => []).push(prefix);
@@ -187,7 +188,7 @@ function evaluateFlow(
   const route = choices[0]?.route ?? null;
   const policy = blocker?.rule ?? (route === null ? matched : null);
   if (policy === null) {
-    if (view.nb.Logical_Router_Static_Route.get(route?.row.uuid)?.policy !== "src-ip") return null;
+    if (!matchesSource(view.nb.Logical_Router_Static_Route.get(route?.row.uuid)?.policy)) return null;
     const nexthops = choices.flatMap(({ port, nexthop }) => (port === null ? [] : [formatAddress(nexthop)]));
     return route && { row: route.row, policy, effect: outcome, nexthops, source };
   }

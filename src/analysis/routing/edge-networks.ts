@@ -16,6 +16,7 @@ import {
   isOnRouterLink,
   selectOutputPort,
 } from "#core/model/routing/next-hops";
+import { matchesDestination } from "#core/model/tables/enumerations";
 import { findOwnedBinding, isOnTransitSwitch } from "#core/model/transit/transit-ports";
 import type { Address, Prefix } from "#core/net/prefix";
 import {
@@ -47,7 +48,7 @@ export const getEdgeNetworks = memoizePerPass(
         nexthop,
         output_port: view.sb.Port_Binding.follow(binding)?.logical_port ?? null,
       })),
-      ...listOwnStaticRoutes(view, router).filter(({ policy }) => policy !== "src-ip"),
+      ...listOwnStaticRoutes(view, router).filter(({ policy }) => matchesDestination(policy)),
     ];
     const routed = routes.flatMap((route): EdgeNetwork[] => {
       const prefix = parseRoutePrefix(route.ip_prefix);

@@ -13,6 +13,7 @@ import {
 } from "#core/model/index";
 import { hasBehavior } from "#core/model/releases/releases";
 import { DISCARD_NEXTHOP, findAdjacentRouterPort, findOutputPort } from "#core/model/routing/next-hops";
+import { matchesSource } from "#core/model/tables/enumerations";
 import type { Address, Prefix } from "#core/net/prefix";
 import { formatPrefix, formatSupernet, parseNexthop, parseRoutePrefix } from "#core/net/prefix";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
@@ -130,7 +131,7 @@ function listPrefixLengths(view: ZoneView, router: LogicalRouter) {
     );
   const routes = listStaticRoutes(view, router);
   return {
-    source: toLengths(routes.filter(({ policy }) => policy === "src-ip").map((route) => route.ip_prefix)),
+    source: toLengths(routes.filter(({ policy }) => matchesSource(policy)).map((route) => route.ip_prefix)),
     destination: toLengths([
       ...[...routes, ...dynamic].map((route) => route.ip_prefix),
       ...listRouterPorts(view, router).flatMap(({ networks }) => networks),
@@ -221,7 +222,7 @@ function lookupSourceRoutes(
   const isInTable = (name: string) =>
     name === table || (name === "" && hasBehavior(view, "source-route-in-all-tables"));
   const usable = omitRouteCopies(STATIC_ROUTES_BY_NETWORK.find(view, router, network))
-    .filter((route) => route.policy === "src-ip" && isInTable(route.route_table))
+    .filter((route) => matchesSource(route.policy) && isInTable(route.route_table))
     .flatMap((route) => {
       const [port, nexthop] =
         route.nexthop === DISCARD_NEXTHOP

@@ -3,6 +3,7 @@
 import type { RowRef, ZoneView } from "#core/model/index";
 import { memoizeByIdentity, memoizePerPass } from "#core/model/index";
 import { hasBehavior } from "#core/model/releases/releases";
+import { getAclTracking } from "#core/model/tables/enumerations";
 import { listUnknownColumns } from "#core/model/tables/unknown-columns";
 import { listUnsupportedSettings } from "#core/schema/forwarding-settings";
 import { ROUTER_PORT_ACL_OPTION } from "#core/schema/keys/index";
@@ -29,7 +30,7 @@ export const listSwitchAcls = memoizePerPass(({ nb }: ZoneView, ls: LogicalSwitc
 });
 
 export function hasStatefulAcls(view: ZoneView, ls: LogicalSwitch): boolean {
-  return listSwitchAcls(view, ls).some(({ action }) => action === "allow-related");
+  return listSwitchAcls(view, ls).some((acl) => getAclTracking(acl) === "stateful");
 }
 
 const ACL_VERDICTS = {

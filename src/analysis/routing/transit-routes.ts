@@ -6,6 +6,7 @@
 import type { ZoneView } from "#core/model/index";
 import { listOwnStaticRoutes, listRouterPorts, listStaticRoutes } from "#core/model/index";
 import { findOutputPort } from "#core/model/routing/next-hops";
+import { matchesDestination } from "#core/model/tables/enumerations";
 import { isOnTransitSwitch } from "#core/model/transit/transit-ports";
 import type { Address, Prefix } from "#core/net/prefix";
 import { clearHostBits, parseRoutePrefix } from "#core/net/prefix";
@@ -31,7 +32,7 @@ export function* listTransitRoutes(
   // A router can have 100,000 routes, but the routes share a few next hops.
   const isTransitByNexthop = new Map<string, boolean>();
   for (const route of (kind === "static" ? listOwnStaticRoutes : listStaticRoutes)(view, router)) {
-    if (route.policy === "src-ip") continue;
+    if (!matchesDestination(route.policy)) continue;
     const key = `${route.nexthop} ${route.output_port} ${route.bfd}`;
     const isTransit =
       isTransitByNexthop.get(key) ?? isOnTransitSwitch(view, findOutputPort(view, router, route));

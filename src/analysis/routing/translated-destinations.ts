@@ -9,6 +9,7 @@ import {
   listRouterPorts,
   memoizePerPass,
 } from "#core/model/index";
+import { translatesDestination } from "#core/model/tables/enumerations";
 import type { Address } from "#core/net/prefix";
 import { formatAddress } from "#core/net/prefix";
 import { parseVip, parseVipPort } from "#core/net/vips";
@@ -34,7 +35,7 @@ const listTranslatedAddresses = memoizePerPass(
     if (!isGatewayRouter(router) && !hasGatewayChassis(inport)) return new Set();
     const ports = listRouterPorts(view, router);
     const externals = view.nb.NAT.follow(router.nat)
-      .filter((rule) => rule.type !== "snat" && isUnconditionalNat(rule))
+      .filter((rule) => translatesDestination(rule.type) && isUnconditionalNat(rule))
       .filter((rule) => listNatPorts(router, ports, rule).some(({ _uuid }) => _uuid === inport._uuid))
       .map((rule) => rule.external_ip);
     const vips = listLoadBalancers(view, router)

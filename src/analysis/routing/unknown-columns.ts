@@ -11,7 +11,7 @@ import { listDynamicRoutes, memoizePerPass } from "#core/model/index";
 import { listExtendedTables, listUnknownColumns } from "#core/model/tables/unknown-columns";
 import { parsePortGroupSetName } from "#core/model/workloads/generated-address-sets";
 import { listSwitchPorts } from "#core/model/workloads/switch-ports";
-import type { LogicalSwitch } from "#core/schema/nb";
+import type { LoadBalancer, LogicalSwitch } from "#core/schema/nb";
 import { getTable } from "#deployment/state/deployment-state";
 import { listSwitchAcls, toAclRule } from "./switch-acls.ts";
 
@@ -47,7 +47,8 @@ export function describeUnknownColumn(zone: string, { row, column }: UnknownColu
   return { cause: "unsupported", zone, row, text };
 }
 
-function toRowRef(database: RowRef["database"], table: string, row: AnyRow): RowRef {
+/** Returns a reference to a row of any table. */
+export function toRowRef(database: RowRef["database"], table: string, row: AnyRow): RowRef {
   const name = NAMING_COLUMNS.map((column) => row[column]).find(
     (value) => typeof value === "string" && value,
   );
@@ -147,11 +148,10 @@ function listAppliedRows(view: ZoneView, table: string, uuid: string): RowId[] {
       return identify("nb", "BFD", [nb.Logical_Router_Static_Route.get(uuid)?.bfd]);
     case "nb.Load_Balancer": {
       const loadBalancer = nb.Load_Balancer.get(uuid);
-      const ports = [...(loadBalancer?.ip_port_mappings.values() ?? [])].map((value) => value.split(":")[0]);
-      const monitors = ports.flatMap((port = "") => sb.Service_Monitor.index("logical_port").find(port));
+      if (loadBalancer === undefined) return [];
       return [
-        ...identify("nb", "Load_Balancer_Health_Check", loadBalancer?.health_check ?? []),
-        ...identify("sb", "Service_Monitor", monitors),
+        ...identify("nb", "Load_Balancer_Health_Check", loadBalancer.health_check),
+        ...identify("sb", "Service_Monitor", listServiceMonitors(view, loadBalancer)),
       ];
     }
     case "sb.Port_Binding":
@@ -187,4 +187,11 @@ function listNamedSets(
       groups.map((name) => nbIndexes.portGroupByName.get(name)),
     ),
   ];
+}
+
+/** Lists the service monitors of the ports that a load balancer maps to its backends. */
+export function listServiceMonitors({ sb }: ZoneView, { ip_port_mappings: mappings }: LoadBalancer) {
+  return [...mappings.values()].flatMap((value) =>
+    sb.Service_Monitor.index("logical_port").find(value.split(":")[0]),
+  );
 }

@@ -89,7 +89,8 @@ export class InterconnectClient {
     return this.#use(database, "read", async (client) => {
       if (!Object.hasOwn(SCHEMAS[database].tables, table))
         throw createUnknownNameError("table", table, Object.keys(SCHEMAS[database].tables));
-      return client.select(table, { where, timeout: this.#timeout });
+      // The cast is safe because all columns are selected.
+      return (await client.select(table, { where, timeout: this.#timeout })) as RowOf<D, T>[];
     });
   }
 

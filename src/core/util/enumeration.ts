@@ -15,7 +15,7 @@ type KnownValue<T extends string> = T extends Enumerated<infer V> ? V : T;
  * Returns the case for the value of an enumerated column. `cases` must list every known value, so a value that is added
  * to a schema fails each decision until it is handled. Any other value selects the case `unknown`.
  *
- * @example decide(route.policy ?? "dst-ip", { "dst-ip": destination, "src-ip": source, unknown: null })
+ * @example decide(nat.type, { snat: true, dnat: false, dnat_and_snat: true, unknown: false })
  */
 export function decide<
   T extends string,

@@ -12,6 +12,7 @@ import {
 } from "#core/model/index";
 import { listPolicyHops, resolveRouteNexthop, selectOutputPort } from "#core/model/routing/next-hops";
 import { usesPolicyNexthops } from "#core/model/routing/policy-actions";
+import { matchesDestination } from "#core/model/tables/enumerations";
 import { findOwnedBinding } from "#core/model/transit/transit-ports";
 import { hostKey, hostKeys } from "#core/net/port-addresses";
 import type { PortBinding, Route } from "#core/schema/ic-sb";
@@ -82,7 +83,7 @@ export const listStaticTransitRoutes = memoizePerPass((view: ZoneView, router: L
         ? selectOutputPort(listRouterPorts(view, router), route)
         : undefined;
       const binding = hop.kind === "transit-switch" ? hop.binding : findOwnedBinding(view, port?.name);
-      return binding === undefined || route.policy === "src-ip" ? [] : [[route.ip_prefix, binding]];
+      return binding === undefined || !matchesDestination(route.policy) ? [] : [[route.ip_prefix, binding]];
     },
   ),
 );

@@ -212,7 +212,14 @@ export function describeTunnelProblem(problem: TunnelProblem): string {
  * @example selectEncapType(["geneve", "vxlan"], ["vxlan"]); // "vxlan"
  */
 export function selectEncapType(a: readonly string[], b: readonly string[]): string | null {
-  return ENCAP_TYPES.find(({ type }) => a.includes(type) && b.includes(type))?.type ?? null;
+  const common = a.filter((type) => b.includes(type));
+  // The types of a newer release come last, because their preference is not known.
+  return ENCAP_TYPES.find(({ type }) => common.includes(type))?.type ?? common.sort()[0] ?? null;
+}
+
+/** Checks whether a known OVN release has an encapsulation type. */
+export function isKnownEncapType(name: string): boolean {
+  return ENCAP_TYPES.some(({ type }) => type === name);
 }
 
 /**

@@ -1,6 +1,7 @@
 /** The natural keys of rows. Unlike a UUID, such a key is the same in a simulation and after the row is recreated. */
 
 import type { RowRef, ZoneView } from "#core/model/index";
+import { matchesDestination } from "#core/model/tables/enumerations";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { labelColumns } from "./label-columns.ts";
 
@@ -63,7 +64,7 @@ function findNbKey(view: ZoneView, { table, uuid, name }: RowRef): string[] | un
       const row = nb.Logical_Router_Static_Route.get(uuid);
       if (row === undefined) return undefined;
       const { ip_prefix, nexthop, route_table, output_port } = row;
-      const policy = row.policy === "dst-ip" ? null : row.policy;
+      const policy = matchesDestination(row.policy) ? null : row.policy;
       return [
         getRouter("static_routes"),
         ip_prefix,

@@ -8,6 +8,7 @@ import { isInCategory } from "#core/model/diagnostics/fault-kinds";
 import type { FaultKind } from "#core/model/diagnostics/faults";
 import { memoizeByIdentity } from "#core/model/index";
 import { findAttachedSwitch, isExternalPort } from "#core/model/routing/next-hops";
+import { translatesOnlySource } from "#core/model/tables/enumerations";
 import type { Address } from "#core/net/prefix";
 import { formatAddress, parseNetwork, prefixContains } from "#core/net/prefix";
 import type { DeploymentState } from "#deployment/state/deployment-state";
@@ -141,7 +142,7 @@ export function createExposureTest(end: RouterLocation): (block: AddressBlock) =
     if (entrances.length === 0) return "none";
     const hidesNetwork = ({ view, router }: DomainRouter) =>
       view.nb.NAT.follow(router.nat)
-        .flatMap(({ type, logical_ip }) => (type === "snat" && parseNetwork(logical_ip)) || [])
+        .flatMap(({ type, logical_ip }) => (translatesOnlySource(type) && parseNetwork(logical_ip)) || [])
         .some((logical) => logical.length <= prefix.length && prefixContains(logical, prefix));
     return entrances.every(hidesNetwork) ? "hidden" : "open";
   };

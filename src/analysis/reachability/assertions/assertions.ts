@@ -9,6 +9,7 @@ import { describeAssertion, listStoredAssertions, splitEnd } from "#core/model/t
 import { findPeerRouterPort, findPortSwitch, listSwitchPorts } from "#core/model/workloads/switch-ports";
 import { formatAddress, isPrivate, parsePrefix } from "#core/net/prefix";
 import type { LogicalRouter } from "#core/schema/nb";
+import { decide } from "#core/util/enumeration";
 import type { Steps } from "#core/util/steps";
 import { memoizeSteps, runSteps } from "#core/util/steps";
 import { findAssertedRouters } from "#deployment/domains/asserted-routers";
@@ -156,7 +157,8 @@ function findMirror(deployment: DeploymentState, end: string): AssertionOutcome 
   const isAtEnd = (candidate: LogicalRouter) =>
     candidate === router || (!hasTransitPort(view, candidate) && getDomain(candidate) === getDomain(router));
   for (const { name, type, sink } of view.nb.Mirror) {
-    const port = type === "lport" ? view.nbIndexes.switchPortByName.get(sink) : undefined;
+    const hasPortSink = decide(type, { lport: true, gre: false, erspan: false, local: false, unknown: true });
+    const port = hasPortSink ? view.nbIndexes.switchPortByName.get(sink) : undefined;
     const ls = port && findPortSwitch(view, port);
     if (port === undefined || ls === undefined) continue;
     const routers = [...walkLinkedSwitches(deployment, view, ls)]

@@ -8,6 +8,7 @@ import {
   findAttachedSwitch,
   getRouterAddresses,
 } from "#core/model/routing/next-hops";
+import { matchesDestination } from "#core/model/tables/enumerations";
 import { isOnTransitSwitch } from "#core/model/transit/transit-ports";
 import { findPeerRouterPort, listSwitchPorts } from "#core/model/workloads/switch-ports";
 import type { Prefix } from "#core/net/prefix";
@@ -183,7 +184,7 @@ export function listInnerRoutes(domain: DomainState, { zone, view, router }: Dom
     const prefix = parseRoutePrefix(route.ip_prefix);
     const nexthop = parseNexthop(route.nexthop);
     const port = findIntendedPort(view, ports, route);
-    if (route.policy === "src-ip" || !prefix || !nexthop || isOnTransitSwitch(view, port)) continue;
+    if (!matchesDestination(route.policy) || !prefix || !nexthop || isOnTransitSwitch(view, port)) continue;
     const next = view.nbIndexes.routerByPort.get(port && findAdjacentRouterPort(view, port, nexthop)?._uuid);
     if (port !== undefined && (next === undefined || TRANSIT_ROUTER_OPTION.has(next))) continue;
     const network = clearHostBits(prefix);

@@ -1,6 +1,7 @@
 /** Finds the NAT addresses and VIPs through which a request can reach a host without naming its address. */
 
 import { joinKey, listLoadBalancers, memoizeByIdentity } from "#core/model/index";
+import { getTracedProtocol, translatesOnlySource } from "#core/model/tables/enumerations";
 import type { Assertion } from "#core/model/transit/assertions";
 import type { Prefix } from "#core/net/prefix";
 import { formatPrefix } from "#core/net/prefix";
@@ -69,7 +70,7 @@ const indexRules = memoizeByIdentity(({ deployment, domain, routers }: DomainSta
       listBackendRules(loadBalancer, owner),
     ),
     ...owner.view.nb.NAT.follow(owner.router.nat).flatMap((nat) =>
-      nat.type === "snat" ? [] : parseRule(nat.external_ip, nat.logical_ip, null, owner),
+      translatesOnlySource(nat.type) ? [] : parseRule(nat.external_ip, nat.logical_ip, null, owner),
     ),
   ]);
   const rules = [...new Set(ofSwitches)]
@@ -87,7 +88,7 @@ function listBackendRules({ vips, protocol }: LoadBalancer, owner: DomainRouter 
 function parseRule(
   from: string,
   to: string,
-  protocol: string | null,
+  protocol: LoadBalancer["protocol"],
   owner: DomainRouter | null,
 ): TranslationRule[] {
   const address = parseVip(from);
@@ -99,7 +100,8 @@ function parseRule(
   if (port === null) return [{ address, host, owner }];
   // The analysis distinguishes only TCP, UDP and all other protocols. `icmp` stands for the last group, which
   // includes SCTP.
-  if (protocol === "sctp") return [{ address, host, owner, protocol: "icmp" }];
+  const traced = getTracedProtocol(protocol);
+  if (traced === null) return [{ address, host, owner, protocol: "icmp" }];
   const hostPort = parseVipPort(to) ?? port;
-  return [{ address, host, owner, port, hostPort, protocol: protocol === "udp" ? "udp" : "tcp" }];
+  return [{ address, host, owner, port, hostPort, protocol: traced }];
 }

@@ -7,6 +7,7 @@ import { findIntendedPort } from "#analysis/routing/edge-networks";
 import type { Fault } from "#core/model/diagnostics/faults";
 import { listOwnStaticRoutes, listRouterPorts, staticRouteRef } from "#core/model/index";
 import { describeIgnoredRoute } from "#core/model/routing/next-hops";
+import { matchesDestination } from "#core/model/tables/enumerations";
 import type { Prefix } from "#core/net/prefix";
 import { clearHostBits, formatPrefix, parseNexthop, parseRoutePrefix } from "#core/net/prefix";
 import type { DomainRouter, DomainState } from "./domains.ts";
@@ -22,7 +23,7 @@ export function listIgnoredDestinations(domain: DomainState, { zone, view, route
   for (const route of listOwnStaticRoutes(view, router)) {
     const { ip_prefix, nexthop, policy } = route;
     const parsed = parseRoutePrefix(ip_prefix);
-    if (parsed === null || parsed.length === 0 || policy === "src-ip") continue;
+    if (parsed === null || parsed.length === 0 || !matchesDestination(policy)) continue;
     if (parseNexthop(nexthop) === null || findIntendedPort(view, ports, route) !== undefined) continue;
     if (isTransitAddress(domain, nexthop)) continue;
     const prefix = clearHostBits(parsed);

@@ -16,6 +16,7 @@ import {
   STATIC_ROUTES_BY_NETWORK,
 } from "#core/model/index";
 import { getRouterAddresses, isExternalPort, isOnPortNetwork } from "#core/model/routing/next-hops";
+import { getTracedProtocol, matchesDestination, translatesOnlySource } from "#core/model/tables/enumerations";
 import { isOnTransitSwitch } from "#core/model/transit/transit-ports";
 import { hostKey } from "#core/net/port-addresses";
 import type { Prefix } from "#core/net/prefix";
@@ -422,7 +423,7 @@ export function groupServiceAddresses({ view, router }: Pick<DomainRouter, "view
     [...loadBalancer.vips].map(([vip, backends]) => ({
       text: vip,
       port: parseVipPort(vip),
-      protocol: loadBalancer.protocol ?? "tcp",
+      protocol: getTracedProtocol(loadBalancer.protocol),
       isIdle: backends.trim() === "",
       loadBalancer,
     })),
@@ -430,7 +431,7 @@ export function groupServiceAddresses({ view, router }: Pick<DomainRouter, "view
   const translated = view.nb.NAT.follow(router.nat).map(({ type, external_ip: text }) => ({
     text,
     port: null,
-    protocol: type === "snat" ? null : "tcp",
+    protocol: translatesOnlySource(type) ? null : ("tcp" as const),
     isIdle: false,
     loadBalancer: null,
   }));
@@ -448,11 +449,11 @@ export function listServices(domain: DomainState, owner: DomainRouter): NetworkS
   const { zone } = owner;
   return [...groupServiceAddresses(owner)].flatMap(([key, entries]): NetworkState[] => {
     const prefix = parseNetwork(key);
-    const traceable = entries.filter(({ protocol }) => protocol === "tcp" || protocol === "udp");
+    const traceable = entries.filter(({ protocol }) => protocol !== null);
     if (prefix === null || traceable.length === 0) return [];
     const usable = traceable.filter(({ isIdle }) => !isIdle);
     const services = usable.flatMap(({ port, protocol }): TraceService[] =>
-      port === null ? [] : [{ protocol: protocol === "udp" ? "udp" : "tcp", port }],
+      port === null ? [] : [{ protocol: protocol ?? "tcp", port }],
     );
     return [
       {
@@ -516,7 +517,7 @@ export const getOfferTest = memoizeByIdentity((domain: DomainState) => {
         )
         .map((route) => ({ zone, route })),
     ),
-    ({ route }) => (route.policy === "src-ip" ? [] : [networkKey(route.ip_prefix)]),
+    ({ route }) => (matchesDestination(route.policy) ? [networkKey(route.ip_prefix)] : []),
   );
   return ({ zone, prefix }: Pick<NetworkState, "zone" | "prefix">): boolean => {
     for (let { length } = prefix; length >= Math.min(prefix.length, 1); length--) {

@@ -18,11 +18,13 @@ import {
   findUnknownPortColumn,
   hasUnknownColumns,
 } from "#analysis/routing/unknown-columns";
+import { findUnknownValue } from "#analysis/routing/unknown-values";
 import { ANY_HOST_PORT, getChassisClass, listHostChassis, listQosMarks } from "#analysis/trace/index";
 import { findRedirectBinding } from "#core/model/gateways/chassis";
 import type { ZoneView } from "#core/model/index";
 import { listRouterPorts, memoizePerPass, routerPortRef, switchRef } from "#core/model/index";
 import { findAttachedSwitch } from "#core/model/routing/next-hops";
+import { getRuleDirection } from "#core/model/tables/enumerations";
 import { listPortAddresses, listSwitchPorts } from "#core/model/workloads/switch-ports";
 import { hostKeys } from "#core/net/port-addresses";
 import { omitIrrelevantSettings } from "#core/schema/forwarding-settings";
@@ -40,6 +42,7 @@ export const describePort = memoizePerPass((view: ZoneView, port: LogicalRouterP
   if (comparable.size === 1 || !comparable.has(port)) return port._uuid;
   const ls = findAttachedSwitch(view, port);
   if (hasUnknownColumns(view) && usesUnknownColumn(view, port, ls)) return port._uuid;
+  if (ls !== undefined && findUnknownValue(view, ls) !== null) return port._uuid;
   return JSON.stringify([
     {
       ...omitIrrelevantSettings("Logical_Router_Port", port),
@@ -121,7 +124,7 @@ function describeSwitch(view: ZoneView, ls: LogicalSwitch, port: LogicalRouterPo
 /** @param link the name of the switch port that leads to the router */
 function describeAcl(view: ZoneView, ls: LogicalSwitch, acl: ACL, link = ""): unknown {
   const { root, error } = markUninstalled(view, toAclRule(acl), ls).parsed;
-  const field = acl.direction === "to-lport" ? "outport" : "inport";
+  const field = getRuleDirection(acl) === "to-lport" ? "outport" : "inport";
   const canMatch = [ANY_HOST_PORT.name, link].some(
     (name) => evaluateNode(root, buildPortContext(view, { [field]: name })) !== false,
   );

@@ -99,10 +99,10 @@ const listVips = memoizeByIdentity(({ owner, key }: NetworkState): readonly Vip[
   const entries = (owner && getServiceAddresses(owner).get(key)) ?? [];
   return entries.flatMap(({ text, port, protocol, loadBalancer }): Vip | [] => {
     // Skip NAT rules, and SCTP, which no probe uses.
-    if (loadBalancer === null || protocol === "sctp") return [];
+    if (loadBalancer === null || protocol === null) return [];
     return {
       text,
-      service: port === null ? null : { protocol: protocol === "udp" ? "udp" : "tcp", port },
+      service: port === null ? null : { protocol, port },
       loadBalancer: loadBalancerRef(loadBalancer),
       backends: splitBackends(loadBalancer.vips.get(text) ?? "").flatMap(
         (backend) => parseVip(backend) ?? [],

@@ -17,6 +17,7 @@ import {
   memoizePerPass,
 } from "#core/model/index";
 import { findAttachedSwitch, hasReroutePolicy, isExternalPort } from "#core/model/routing/next-hops";
+import { matchesDestination, matchesSource } from "#core/model/tables/enumerations";
 import { hasVmPort } from "#core/model/workloads/switch-ports";
 import { parseNexthop, parseRoutePrefix, prefixesOverlap } from "#core/net/prefix";
 import { listVipPrefixes } from "#core/net/vips";
@@ -71,7 +72,7 @@ function mayForwardAnywhere(owner: ZoneRouter): boolean {
   return (
     hasReroutePolicy(view, router) ||
     listDynamicRoutes(view, router).length > 0 ||
-    listInnerRoutes(owner).some(({ policy }) => policy === "src-ip")
+    listInnerRoutes(owner).some(({ policy }) => matchesSource(policy))
   );
 }
 
@@ -98,7 +99,7 @@ const listInnerRoutes = memoizeByIdentity((owner: ZoneRouter) =>
  * router is meant to reach its prefix, even through a physical network.
  */
 function isWayOut({ view, router }: ZoneRouter, route: LogicalRouterStaticRoute): boolean {
-  if (route.policy !== "src-ip" && parseRoutePrefix(route.ip_prefix)?.length !== 0) return false;
+  if (matchesDestination(route.policy) && parseRoutePrefix(route.ip_prefix)?.length !== 0) return false;
   const port = findIntendedPort(view, listRouterPorts(view, router), route);
   // A port that has lost its transit switch is an edge too.
   return port !== undefined && isExternalPort(view, port) && isEdge(view, port, parseNexthop(route.nexthop));

@@ -11,6 +11,7 @@ import { findBoundChassis } from "#core/model/gateways/chassis";
 import type { RowRef, ZoneView } from "#core/model/index";
 import { listRouterPorts, loadBalancerRef, routerRef } from "#core/model/index";
 import { getRouterAddresses } from "#core/model/routing/next-hops";
+import { getTracedProtocol } from "#core/model/tables/enumerations";
 import { findPortsByAddressKey } from "#core/model/workloads/switch-ports";
 import type { Address } from "#core/net/prefix";
 import { formatAddress, formatPrefix } from "#core/net/prefix";
@@ -77,7 +78,7 @@ export function listRouterFlows(view: ZoneView, router: LogicalRouter): RouterFl
   );
   const balanced = selectVips(view, router).flatMap(({ loadBalancer, text, port, address }) => {
     const to = { ...createEnd(address, text), isAtRouter: true } as const;
-    const protocol = loadBalancer.protocol === "udp" ? "udp" : "tcp";
+    const protocol = getTracedProtocol(loadBalancer.protocol) ?? "tcp";
     const service = port === null ? {} : ({ service: { protocol, port } } as const);
     return listPartners(address).map((from) => ({
       from,

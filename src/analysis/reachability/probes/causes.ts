@@ -14,6 +14,7 @@ import { explainMissingRoute } from "#analysis/trace/index";
 import { createFaultId, createLagId } from "#core/model/diagnostics/faults";
 import { listRouterPorts } from "#core/model/gateways/gateway-ports";
 import { isLearnedRoute, listOwnStaticRoutes, STATIC_ROUTES_BY_NETWORK } from "#core/model/index";
+import { matchesDestination } from "#core/model/tables/enumerations";
 import { isOnTransitSwitch } from "#core/model/transit/transit-ports";
 import { formatPrefix, parsePrefix, prefixContains } from "#core/net/prefix";
 import { describeRejection } from "#core/sync/reconcilers/index";
@@ -243,7 +244,9 @@ function classifyMissingRoute(
   if (holder === undefined || prefix === null) return "not-connected";
   const configured = STATIC_ROUTES_BY_NETWORK.find(holder.view, holder.router, prefix);
   // The router has a row for the network, but ovn-northd ignores it.
-  const ignored = configured.filter(({ policy, route_table: table }) => policy !== "src-ip" && table === "");
+  const ignored = configured.filter(
+    ({ policy, route_table: table }) => matchesDestination(policy) && table === "",
+  );
   if (!ignored.every(isLearnedRoute) || hasIgnoredCoveringRoute(domain, holder, prefix)) return "broken";
   const found = selectClassification(listRouteRejections(paths));
   return ignored.length > 0 && getVerdict(found) !== "broken" ? "broken" : found;
@@ -263,7 +266,7 @@ function hasIgnoredCoveringRoute(domain: DomainState, { view, router }: DomainRo
   const bestLength = parsePrefix(best?.route?.network ?? "")?.length ?? -1;
   const isAttached = listRouterPorts(view, router).some((port) => isOnTransitSwitch(view, port));
   return listOwnStaticRoutes(view, router)
-    .filter(({ policy, route_table: table }) => policy !== "src-ip" && table === "")
+    .filter(({ policy, route_table: table }) => matchesDestination(policy) && table === "")
     .filter(({ ip_prefix }) => {
       const prefix = parsePrefix(ip_prefix);
       return prefix !== null && prefix.length > bestLength && prefixContains(prefix, network);

@@ -11,6 +11,7 @@ import {
   memoizeByIdentity,
 } from "#core/model/index";
 import { hasReroutePolicy } from "#core/model/routing/next-hops";
+import { matchesDestination } from "#core/model/tables/enumerations";
 import type { Address, Prefix } from "#core/net/prefix";
 import { formatAddress, parseRoutePrefix, prefixContains } from "#core/net/prefix";
 import { ROUTE_TAG_OPTION } from "#core/schema/keys/index";
@@ -103,7 +104,7 @@ function hasOwnRoute({ view, router, routerPort }: IntendedAttachment, address: 
   const ports = listRouterPorts(view, router);
   return listOwnStaticRoutes(view, router).some((route) => {
     const prefix = parseRoutePrefix(route.ip_prefix);
-    const matches = prefix === null || route.policy === "src-ip" || prefixContains(prefix, address);
+    const matches = prefix === null || !matchesDestination(route.policy) || prefixContains(prefix, address);
     return (
       matches &&
       route.nexthop !== "discard" &&

@@ -21,6 +21,7 @@ import {
   memoizeByIdentity,
   memoizePerPass,
 } from "#core/model/index";
+import { matchesDestination, matchesSource } from "#core/model/tables/enumerations";
 import { listUnknownColumns } from "#core/model/tables/unknown-columns";
 import { listPortAddresses } from "#core/model/workloads/switch-ports";
 import { formatAddress, parseRoutePrefix } from "#core/net/prefix";
@@ -104,7 +105,7 @@ export function listPartitions(
 const getRouteClasses = memoizePerPass((view: ZoneView, family: 4 | 6, router: LogicalRouter) => {
   const rules = [
     ...listStaticRoutes(view, router)
-      .filter(({ policy }) => policy !== "src-ip")
+      .filter(({ policy }) => matchesDestination(policy))
       .map(describeRoute),
     ...listDynamicRoutes(view, router).map(
       (route) => [route.ip_prefix, `${route.nexthop} ${route.logical_port}`] as const,
@@ -118,7 +119,7 @@ const getRouteClasses = memoizePerPass((view: ZoneView, family: 4 | 6, router: L
 });
 
 const listSourceRoutes = memoizePerPass((view: ZoneView, router: LogicalRouter) =>
-  listStaticRoutes(view, router).filter(({ policy }) => policy === "src-ip"),
+  listStaticRoutes(view, router).filter(({ policy }) => matchesSource(policy)),
 );
 
 const getSourceRouteClasses = memoizePerPass((view: ZoneView, router: LogicalRouter, minLength: string) =>

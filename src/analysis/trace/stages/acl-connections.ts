@@ -3,14 +3,15 @@
 import { addCondition, setOptionFix } from "#analysis/fixes/fixes";
 import type { MatchRule } from "#analysis/routing/match-rules";
 import { reversePacket } from "#analysis/routing/packet";
-import { hasRouterPortAcls, listSwitchAcls } from "#analysis/routing/switch-acls";
+import { hasRouterPortAcls, hasStatefulAcls, listSwitchAcls } from "#analysis/routing/switch-acls";
 import type { ZoneView } from "#core/model/index";
 import { hasGatewayChassis, listLoadBalancers, switchPortRef } from "#core/model/index";
 import { hasBehavior } from "#core/model/releases/releases";
+import type { RuleDirection } from "#core/model/tables/enumerations";
 import { findPeerRouterPort } from "#core/model/workloads/switch-ports";
 import { formatAddress } from "#core/net/prefix";
 import { CT_INVALID_MATCH_OPTION, ROUTER_PORT_ACL_OPTION } from "#core/schema/keys/index";
-import type { ACL, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
+import type { LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import { recordLookup } from "../state/lookups.ts";
 import type { TraceObstacle } from "../state/steps.ts";
 import type { TraceState } from "../state/trace-state.ts";
@@ -98,7 +99,7 @@ function checkStatelessRequest(trace: TraceState, ls: LogicalSwitch, rule: Match
   recordLookup(trace, { kind: "protocol" });
   if (trace.canCreateConnection) return trace;
   // The drop was not observed on a switch that tracks connections only for its load balancers.
-  const certain = listSwitchAcls(trace.zone.view, ls).some(({ action }) => action === "allow-related");
+  const certain = hasStatefulAcls(trace.zone.view, ls);
   const text = `connection tracking on ${ls.name} ${certain ? "drops" : "may drop"} the connection as invalid, because only its request matches an allow-stateless ACL: ${rule.match}`;
   return reportUntrackedReply(trace, { text, row: rule.row, certain });
 }
@@ -210,6 +211,6 @@ function getAclTable({ zone }: TraceState, port: LogicalSwitchPort): string {
   return `${zone.name} ${port._uuid} acl`;
 }
 
-function getDirection(stage: AclStage): ACL["direction"] {
+function getDirection(stage: AclStage): RuleDirection {
   return stage === "to-lport" ? stage : "from-lport";
 }

@@ -10,6 +10,8 @@ import { markUninstalled } from "#analysis/routing/uninstalled-rules";
 import type { ZoneView } from "#core/model/index";
 import { listLoadBalancers, memoizePerPass, zoneOptionRef } from "#core/model/index";
 import { hasBehavior } from "#core/model/releases/releases";
+import type { RuleDirection } from "#core/model/tables/enumerations";
+import { getAclTracking, getRuleDirection } from "#core/model/tables/enumerations";
 import { APPLY_AFTER_LB_OPTION, DEFAULT_ACL_DROP_OPTION } from "#core/schema/keys/index";
 import type { ACL, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 import type { LookupContext } from "../state/lookups.ts";
@@ -20,8 +22,9 @@ export const ACL_STAGES = ["from-lport", "after-lb", "to-lport"] as const;
 /** An ACL pipeline stage. `after-lb` is the ingress stage that follows load balancing. */
 export type AclStage = (typeof ACL_STAGES)[number];
 
-function getAclStage(acl: ACL): AclStage {
-  if (acl.direction === "to-lport") return acl.direction;
+function getAclStage(acl: ACL): AclStage | "unknown" {
+  const direction = getRuleDirection(acl);
+  if (direction !== "from-lport") return direction;
   return APPLY_AFTER_LB_OPTION.get(acl) ? "after-lb" : "from-lport";
 }
 
@@ -51,9 +54,9 @@ export function evaluateAcls(
     const { matched, uncertain, blocker } = result;
     if (blocker?.certain && undecided.length > 0)
       return { ...result, blocker: { ...blocker, certain: false, undecided } };
-    if (matched?.action !== "pass" || blocker !== null) return result;
+    if (matched?.verdict !== "pass" || blocker !== null) return result;
     if (trace.packet.header !== undefined)
-      undecided = undecided.concat(uncertain.filter(({ action }) => action !== "pass"));
+      undecided = undecided.concat(uncertain.filter(({ verdict }) => verdict !== "pass"));
     // The `pass` action continues the evaluation with the next tier.
     rules = listLaterTiers(view, rules, String(matched.tier));
   }
@@ -95,7 +98,7 @@ export const tracksConnections = memoizePerPass(
 export function isStateless(
   trace: LookupContext,
   ls: LogicalSwitch,
-  direction: ACL["direction"],
+  direction: RuleDirection,
   port: LogicalSwitchPort,
 ): boolean {
   return findStatelessRule(trace, ls, direction, port) !== null;
@@ -105,17 +108,17 @@ export function isStateless(
 export function findStatelessRule(
   trace: LookupContext,
   ls: LogicalSwitch,
-  direction: ACL["direction"],
+  direction: RuleDirection,
   { name }: LogicalSwitchPort,
 ): MatchRule | null {
   const rules = listStatelessRules(trace.zone.view, direction, ls);
   return lookupRules(trace, rules, direction === "to-lport" ? { outport: name } : { inport: name }).matched;
 }
 
-const listStatelessRules = memoizePerPass((view: ZoneView, direction: ACL["direction"], ls: LogicalSwitch) =>
+const listStatelessRules = memoizePerPass((view: ZoneView, direction: RuleDirection, ls: LogicalSwitch) =>
   sortRules(
     listSwitchAcls(view, ls)
-      .filter((acl) => acl.action === "allow-stateless" && acl.direction === direction)
+      .filter((acl) => getAclTracking(acl) === "stateless" && getRuleDirection(acl) === direction)
       .map((acl) => markUninstalled(view, toAclRule(acl), ls)),
   ),
 );

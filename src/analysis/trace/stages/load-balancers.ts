@@ -6,6 +6,7 @@ import { groupEqualRows } from "#analysis/routing/row-copies";
 import type { RowRef, ZoneView } from "#core/model/index";
 import { listLoadBalancerUuids, loadBalancerRef, memoizeByIdentity, memoizePerPass } from "#core/model/index";
 import { isOnPortNetwork } from "#core/model/routing/next-hops";
+import { getTracedProtocol } from "#core/model/tables/enumerations";
 import { findPeerRouterPort, findPortSwitch, listSwitchPorts } from "#core/model/workloads/switch-ports";
 import { hostKey } from "#core/net/port-addresses";
 import { formatAddress } from "#core/net/prefix";
@@ -163,7 +164,9 @@ export function checkOtherVips(before: TraceState, owner: Owner): TraceState {
   const selected = findMatchingVip(trace, owner);
   const mayBeSctp = (getIpProtocol(packet) ?? IP_PROTOCOLS.sctp) === IP_PROTOCOLS.sctp;
   const all = indexLoadBalancers(zone.view, owner).vips.get(formatAddress(packet.destination)) ?? [];
-  const sctp = all.find(({ loadBalancer, port }) => loadBalancer.protocol === "sctp" && port !== null);
+  const sctp = all.find(
+    ({ loadBalancer, port }) => getTracedProtocol(loadBalancer.protocol) === null && port !== null,
+  );
   if (mayBeSctp && sctp !== undefined) {
     const row = loadBalancerRef(sctp.loadBalancer);
     return reportUnsupported(trace, row, `trace does not simulate SCTP load balancer ${row.name}`);
@@ -243,7 +246,10 @@ function hasHealthCheck(
   { health_check: checks, protocol }: LoadBalancer,
   vip: string,
 ): boolean {
-  return protocol !== "sctp" && checks.some((uuid) => nb.Load_Balancer_Health_Check.get(uuid)?.vip === vip);
+  return (
+    getTracedProtocol(protocol) !== null &&
+    checks.some((uuid) => nb.Load_Balancer_Health_Check.get(uuid)?.vip === vip)
+  );
 }
 
 /**

@@ -17,6 +17,7 @@ import {
   staticRouteRef,
 } from "#core/model/index";
 import { DISCARD_NEXTHOP, describeIgnoredRoute, findOutputPort } from "#core/model/routing/next-hops";
+import { matchesDestination } from "#core/model/tables/enumerations";
 import { isOnTransitSwitch } from "#core/model/transit/transit-ports";
 import { findPortSwitch, hasLocalnetPort } from "#core/model/workloads/switch-ports";
 import type { Address } from "#core/net/prefix";
@@ -186,7 +187,7 @@ function findMissedRoute(
 
 const listIgnoredRoutes = memoizePerPass((view: ZoneView, router: LogicalRouter) =>
   listStaticRoutes(view, router)
-    .filter((route) => route.policy !== "src-ip" && route.nexthop !== DISCARD_NEXTHOP)
+    .filter((route) => matchesDestination(route.policy) && route.nexthop !== DISCARD_NEXTHOP)
     .filter((route) => findOutputPort(view, router, route) === undefined)
     .flatMap((route) => {
       const prefix = parseRoutePrefix(route.ip_prefix);

@@ -5,6 +5,7 @@ import type { LogicalPorts } from "#analysis/routing/packet";
 import { markUninstalled } from "#analysis/routing/uninstalled-rules";
 import type { RowRef, ZoneView } from "#core/model/index";
 import { listNatPorts, listRouterPorts, memoizeByIdentity, memoizePerPass } from "#core/model/index";
+import { translatesBothWays } from "#core/model/tables/enumerations";
 import type { Address, Prefix } from "#core/net/prefix";
 import {
   clearHostBits,
@@ -78,7 +79,7 @@ export const listNatRules = memoizePerPass(
       const hasBothSets = nat.allowed_ext_ips !== null && nat.exempted_ext_ips !== null;
       if (external === null || logical?.family !== external.family || hasBothSets) return [];
       const name = `${nat.type} ${nat.logical_ip} ${nat.external_ip}`;
-      const isStateless = nat.type === "dnat_and_snat" && STATELESS_OPTION.get(nat);
+      const isStateless = translatesBothWays(nat.type) && STATELESS_OPTION.get(nat);
       return [{ nat, row: { database: "nb", table: "NAT", uuid, name }, external, logical, isStateless }];
     });
   },

@@ -10,6 +10,7 @@ import { isGatewayRouter } from "#core/model/gateways/chassis";
 import type { ZoneView } from "#core/model/index";
 import { hasGatewayChassis, listRouterPorts, memoizePerPass, routerRef } from "#core/model/index";
 import { hasBehavior } from "#core/model/releases/releases";
+import { translatesBothWays, translatesDestination, translatesSource } from "#core/model/tables/enumerations";
 import { isSameAddress } from "#core/net/prefix";
 import type { SettingScope } from "#core/schema/forwarding-settings";
 import { SNAT_ZONE_OPTION } from "#core/schema/keys/index";
@@ -70,8 +71,8 @@ export function translateOnIngress(
     const checked = checkTranslation(restored, router);
     return selectBackends(checkGatewayPortCount(checked, router, vip), table, vip);
   }
-  const candidates = lookupNatRules(restored, router, port, "external", "destination").filter(
-    ({ nat }) => nat.type !== "snat",
+  const candidates = lookupNatRules(restored, router, port, "external", "destination").filter(({ nat }) =>
+    translatesDestination(nat.type),
   );
   // ovn-trace(8) does not take the packet's chassis into account, so it would apply a load balancer that the
   // real packet bypasses.
@@ -124,8 +125,8 @@ export function translateOnEgress(
   const checked = isBalanced ? checkForcedSnat(before, router, "gateway-router-vip") : before;
   const redirected = checkStatelessExemption(checked, router, port);
   const restored = reverseDnat(checkBackendTraffic(redirected, router), router, from, port);
-  const candidates = lookupNatRules(restored, router, port, "logical", "source").filter(
-    ({ nat }) => nat.type !== "dnat",
+  const candidates = lookupNatRules(restored, router, port, "logical", "source").filter(({ nat }) =>
+    translatesSource(nat.type),
   );
   const ports = { outport: port.name, ...(from === null ? {} : { inport: from.name }) };
   const { trace: selected, rule } = selectNatRule(restored, candidates, "source", ports);
@@ -198,7 +199,7 @@ function reverseDnat(
   }
   if (isBackend && servesLoadBalancers(zone.view, router, port)) return applyConnection(trace, table);
   const rules = lookupNatRules(trace, router, port, "logical", "source").filter(
-    ({ nat, logical }) => nat.type !== "snat" && isSameAddress(logical, packet.source),
+    ({ nat, logical }) => translatesDestination(nat.type) && isSameAddress(logical, packet.source),
   );
   if (rules.some(({ isStateless }) => !isStateless))
     return applyConnection(row ? checkStatelessConflict(trace, rules) : trace, table);
@@ -238,7 +239,7 @@ function trackInboundConnection(
     ? { trace, rule: unconditional }
     : selectNatRule(trace, rules, "destination", ports);
   if (selected.rule === undefined) return selected.trace;
-  const kind = rules.some(({ nat }) => nat.type === "dnat_and_snat") ? "dnat" : "snat";
+  const kind = rules.some(({ nat }) => translatesBothWays(nat.type)) ? "dnat" : "snat";
   return commitConnection(selected.trace, getConnectionTable(trace, router._uuid, kind));
 }
 
@@ -291,5 +292,5 @@ function isOldRelease(view: ZoneView): boolean {
 }
 
 function hasStatefulSnat({ nat, isStateless }: NatRule): boolean {
-  return nat.type !== "dnat" && !isStateless;
+  return translatesSource(nat.type) && !isStateless;
 }

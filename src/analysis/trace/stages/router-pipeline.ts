@@ -53,7 +53,12 @@ import { findMatchingVip, lacksBackend } from "./load-balancers.ts";
 import { explainMissingRoute, findAddressee, findIgnoredRoute, isForOtherTables } from "./missed-routes.ts";
 import { hasNatAddress, listLoadBalancerPorts, translateOnEgress, translateOnIngress } from "./nat.ts";
 import { applyPolicies } from "./router-policies.ts";
-import { checkOutputPort, checkSettings, reportUnsupported } from "./unsupported-settings.ts";
+import {
+  checkEnumerations,
+  checkOutputPort,
+  checkSettings,
+  reportUnsupported,
+} from "./unsupported-settings.ts";
 import { crossTransitRouter } from "./zone-crossing.ts";
 
 /** The number of routers that a packet can traverse with the usual TTL of 64. */
@@ -121,7 +126,9 @@ export function routePacket(
     return endTrace(
       addObstacle(trace, { cause: "hop-limit", text: `TTL exceeded after ${MAX_ROUTER_HOPS} routers`, row }),
     );
-  const now = updateTrace(checkAddedRoutes(trace, router), { visited: [...trace.visited, visitKey] });
+  const now = updateTrace(checkAddedRoutes(checkEnumerations(trace, router), router), {
+    visited: [...trace.visited, visitKey],
+  });
   const table = ROUTE_TABLE_OPTION.get(port) ?? "";
   recordLookup(now, { kind: "routes", router, routeTable: table });
   const choices = lookupRoutes(view, router, packet, table);
@@ -450,7 +457,11 @@ function checkRouterPort(trace: TraceState, router: LogicalRouter, port: Logical
   const row = routerPortRef(port);
   if (isMulticastMac(port.mac))
     return addObstacle(trace, { cause: "multicast-mac", row, text: `port ${port.name} has a multicast MAC` });
-  const checked = checkSettings(checkSettings(trace, routerRef(router), router), row, port);
+  const checked = checkSettings(
+    checkSettings(checkEnumerations(trace, router), routerRef(router), router),
+    row,
+    port,
+  );
   return port.options.size > 0 && isExternalPort(view, port)
     ? checkSettings(checked, row, port, "localnet")
     : checked;

@@ -69,6 +69,8 @@ import { applyQosMarks } from "./qos-marks.ts";
 import {
   checkDatapathSettings,
   checkDiscoverySettings,
+  checkEnumerations,
+  checkPortType,
   checkProxySettings,
   checkSettings,
   checkSwitchLink,
@@ -423,7 +425,8 @@ export function reportUnboundPort(trace: TraceState, port: LogicalSwitchPort): T
 
 function checkSwitchPort(trace: TraceState, ls: LogicalSwitch, port: LogicalSwitchPort): TraceState {
   if (port.enabled !== false) {
-    const checked = checkSettings(checkSettings(trace, switchRef(ls), ls), switchPortRef(port), port);
+    const known = checkEnumerations(checkPortType(trace, ls, port), ls);
+    const checked = checkSettings(checkSettings(known, switchRef(ls), ls), switchPortRef(port), port);
     return tracksConnections(trace.zone.view, ls)
       ? checkDatapathSettings(checkSwitchLink(checked, ls, port), switchRef(ls), ls, "stateful-switch")
       : checked;

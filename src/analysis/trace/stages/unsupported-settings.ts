@@ -2,6 +2,7 @@
 
 import { isSequentialUuid } from "ovsdb-client-ts/internal";
 import { hasStatefulAcls } from "#analysis/routing/switch-acls";
+import { findPortOfUnknownType, findUnknownValue } from "#analysis/routing/unknown-values";
 import { isInCategory } from "#core/model/diagnostics/fault-kinds";
 import type { Fault } from "#core/model/diagnostics/faults";
 import { findBoundChassis } from "#core/model/gateways/chassis";
@@ -10,6 +11,7 @@ import { memoizePerPass, nbGlobalRef, routerPortRef, switchPortRef, switchRef } 
 import type { NorthdBehavior } from "#core/model/releases/releases";
 import { detectNorthdRelease, hasBehavior, isNewerThanTable } from "#core/model/releases/releases";
 import { findStaticNeighbor } from "#core/model/routing/next-hops";
+import { isKnownPortType } from "#core/model/tables/enumerations";
 import { findPeerRouterPort, listSwitchPorts } from "#core/model/workloads/switch-ports";
 import type { Address } from "#core/net/prefix";
 import { prefixContains } from "#core/net/prefix";
@@ -86,6 +88,25 @@ export function checkSettings(
     else checked = reportUnsupported(checked, row, text);
   }
   return checked;
+}
+
+/** Checks the enumerated columns in the rules of a switch or router. */
+export function checkEnumerations(trace: TraceState, owner: LogicalSwitch | LogicalRouter): TraceState {
+  const found = findUnknownValue(trace.zone.view, owner);
+  if (found === null) return trace;
+  const { row, setting } = found;
+  return reportUnsupported(trace, row, `trace does not simulate ${setting} of ${row.table} ${row.name}`);
+}
+
+/** Checks the type of a port on the packet's path. A set of packets can use any port of the switch. */
+export function checkPortType(trace: TraceState, ls: LogicalSwitch, port: LogicalSwitchPort): TraceState {
+  const used = trace.packet.header === undefined ? port : findPortOfUnknownType(trace.zone.view, ls);
+  if (used === undefined || isKnownPortType(used.type)) return trace;
+  return reportUnsupported(
+    trace,
+    switchPortRef(used),
+    `trace does not simulate type=${used.type} of port ${used.name}`,
+  );
 }
 
 /** Checks the settings of a router or switch, and those of its zone. */

@@ -21,7 +21,7 @@ import type { LogicalRouter, LogicalRouterPort, LogicalSwitch, LogicalSwitchPort
 import type { Chassis, PortBinding } from "#core/schema/sb";
 import { toTunnelFault } from "#deployment/gateways/tunnel-faults";
 import type { TunnelProblem } from "#deployment/gateways/tunnels";
-import { getTunnelKeys, resolveTunnelBetween } from "#deployment/gateways/tunnels";
+import { getTunnelKeys, isKnownEncapType, resolveTunnelBetween } from "#deployment/gateways/tunnels";
 import type { ZoneState } from "#deployment/state/deployment-state";
 import { recordChassisSettings, recordTunnel } from "./chassis-dependencies.ts";
 import type { ChassisLocation } from "./dependency-kinds.ts";
@@ -294,7 +294,11 @@ export function moveToChassis(
   if (result.state === "unusable") return report(from, result.problem);
   const { type, ipsec, endpoints } = result.tunnel;
   const listAddresses = (end: "from" | "to") => [...new Set(endpoints.map((pair) => pair[end]))];
-  return addSteps(checkPacketMark(there, from), {
+  const text = `trace does not simulate tunnels of type ${type}`;
+  const sent = isKnownEncapType(type)
+    ? there
+    : addObstacle(there, { cause: "unsupported", text, row, certain: false });
+  return addSteps(checkPacketMark(sent, from), {
     kind: "tunnel",
     zone: zone.name,
     row,

@@ -23,6 +23,7 @@ import type {
 } from "../../schema/nb.ts";
 import { listRouterPorts } from "../gateways/gateway-ports.ts";
 import { detectNorthdRelease, hasBehavior } from "../releases/releases.ts";
+import { isSessionDown } from "../tables/enumerations.ts";
 import { joinKey, normalizeRouteName } from "../tables/keys.ts";
 import { memoizeByIdentity, memoizePerPass } from "../tables/memoize.ts";
 import {
@@ -191,9 +192,7 @@ export function findDownBfdSession(
   { bfd, nexthop }: LogicalRouterStaticRoute,
 ): BFD | undefined {
   const session = nb.BFD.follow(bfd);
-  return session?.dst_ip === nexthop && session.status !== "up" && session.status !== "init"
-    ? session
-    : undefined;
+  return session?.dst_ip === nexthop && isSessionDown(session) ? session : undefined;
 }
 
 /** Selects the port that `output_port` names, or else the first port whose network contains the next hop. */

@@ -11,7 +11,15 @@ import type { DeploymentDumps } from "#deployment/state/deployment-state";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { redactBundle } from "#deployment/state/redact";
 import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
-import { addNb, addPolicies, addRoutes, setNb, setRouter } from "#test/harness/analysis/fixture-mutations";
+import {
+  addNb,
+  addPolicies,
+  addRoutes,
+  combine,
+  setNb,
+  setRouter,
+  setSb,
+} from "#test/harness/analysis/fixture-mutations";
 import { addAssertion } from "../doctor/cases/ports.ts";
 import { createDeploymentWithVms } from "./fixtures.ts";
 
@@ -142,6 +150,42 @@ test.each<[string, string, Target, string, ...FixtureMutation[]]>([
     expect(states).toEqual([plain, extended]);
   },
 );
+
+const NAT = addNb(1, "NAT", {
+  _uuid: "nat",
+  type: "snat",
+  external_ip: "172.16.0.1",
+  logical_ip: "10.9.0.0/24",
+});
+const LOAD_BALANCER = addNb(1, "Load_Balancer", { name: "lb", vips: { "172.16.0.1:80": "10.0.1.9:80" } });
+
+test.each<[Target, string, ...FixtureMutation[]]>([
+  ["nb.Logical_Router_Policy", "action", addPolicies(1, { match: "ip4", action: "allow" })],
+  ["nb.ACL", "action", ...addAcl("allow", "ip4")],
+  ["nb.ACL", "direction", ...addAcl("allow", "ip4")],
+  ["nb.NAT", "type", NAT, setRouter(1, { nat: ["nat"] })],
+  ["nb.Logical_Router_Static_Route 10.0.2.1", "policy"],
+  ["nb.Load_Balancer", "protocol", LOAD_BALANCER, setRouter(1, { load_balancer: ["lb"] })],
+  ["nb.Logical_Switch_Port vm1", "type"],
+])("a new value in %s, column %s, is neither a delivery nor an isolation", (target, column, ...changes) => {
+  const type =
+    column === "type" && target.includes("Port") ? "string" : { key: { type: "string", enum: "new" } };
+  const build = (...more: FixtureMutation[]) =>
+    extend([...changes, ...more], target, { column, type, value: "new" });
+  expect(traceVms(extend(changes, null))).toBe("reachable");
+  expect(traceVms(build())).toBe("unknown");
+  const isolate = combine(addPolicies(2, { match: "ip4", action: "drop" }), (fixture) =>
+    addAssertion(fixture, { expect: "unreachable" }),
+  );
+  expect(evaluateAssertions(extend([...changes, isolate], null))[0]?.state).toBe("satisfied");
+  expect(evaluateAssertions(build(isolate))[0]?.state).toBe("unknown");
+});
+
+test("a tunnel of a new type is unknown, and not missing", () => {
+  const setType = (n: 1 | 2) => ["gw1", "gw2"].map((name) => setSb(n, "Encap", name, { type: "vxlan" }));
+  const text = JSON.stringify(buildDumps([...setType(1), ...setType(2)], null));
+  expect(traceVms(new DeploymentState(JSON.parse(text.replaceAll('"vxlan"', '"new"'))))).toBe("unknown");
+});
 
 test.each<[JsonValue, JsonValue, string]>([
   ["integer", 4711, "unknown"],

@@ -17,6 +17,7 @@ import {
   staticRouteRef,
 } from "#core/model/index";
 import { findOutputPort } from "#core/model/routing/next-hops";
+import { matchesSource } from "#core/model/tables/enumerations";
 import { findPortSwitch } from "#core/model/workloads/switch-ports";
 import type { Prefix } from "#core/net/prefix";
 import { formatAddress, parseNetwork, parseNexthop, prefixContains, prefixesOverlap } from "#core/net/prefix";
@@ -121,7 +122,7 @@ function listForwardingRules(view: ZoneView, router: LogicalRouter): ForwardingR
       port: findOutputPort(view, router, route),
       nexthop: route.nexthop,
       prefix: route.ip_prefix,
-      side: route.policy === "src-ip" ? "sources" : "destinations",
+      side: matchesSource(route.policy) ? "sources" : "destinations",
     }),
   );
   // BFD can keep a policy from using its next hop on the transit switch.

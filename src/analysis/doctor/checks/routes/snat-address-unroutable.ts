@@ -15,6 +15,7 @@ import {
   routerRef,
 } from "#core/model/index";
 import { getPortNetworks, listPolicyHops, selectOutputPort } from "#core/model/routing/next-hops";
+import { translatesOnlySource, translatesSource } from "#core/model/tables/enumerations";
 import type { Address } from "#core/net/prefix";
 import { formatAddress, parseAddress } from "#core/net/prefix";
 import { ROUTE_TABLE_OPTION } from "#core/schema/keys/index";
@@ -56,7 +57,7 @@ export const snatAddressUnroutable = defineCheck({
     if (isDrained(view)) return;
     for (const router of view.nb.Logical_Router) {
       const rules = view.nb.NAT.follow(router.nat).filter(
-        (rule) => rule.type !== "dnat" && isUnconditionalNat(rule),
+        (rule) => translatesSource(rule.type) && isUnconditionalNat(rule),
       );
       if (rules.length === 0) continue;
       const ports = listRouterPorts(view, router);
@@ -133,7 +134,7 @@ function useTransitAddressFixes(
   { family }: Address,
 ): Fix[] {
   const address = getPortNetworks(port).find((network) => network.family === family);
-  if (rule.type !== "snat" || address === undefined) return [];
+  if (!translatesOnlySource(rule.type) || address === undefined) return [];
   const write = setColumn("NAT", rule._uuid, "external_ip", formatAddress(address));
   return [{ ...nbctlFix(zone, [write]), condition: "the rule is meant only for traffic to other zones" }];
 }

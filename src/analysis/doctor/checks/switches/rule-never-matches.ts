@@ -5,9 +5,11 @@ import { resolveNamedSet } from "#analysis/routing/packet";
 import { listSwitchAcls } from "#analysis/routing/switch-acls";
 import type { RowRef, ZoneView } from "#core/model/index";
 import { switchPortRef, switchRef } from "#core/model/index";
+import type { RuleDirection } from "#core/model/tables/enumerations";
+import { getRuleDirection } from "#core/model/tables/enumerations";
 import { listSwitchPorts } from "#core/model/workloads/switch-ports";
 import { MAX_RATE_OPTION, MIN_RATE_OPTION, TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
-import type { ACL, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
+import type { LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
 
 /** A rule that a switch applies when a packet enters or leaves through a port. */
 interface PortRule {
@@ -15,7 +17,7 @@ interface PortRule {
   readonly label: string;
   readonly row: RowRef;
   /** `both` for a rule that is a setting of one port. */
-  readonly direction: ACL["direction"] | "both";
+  readonly direction: RuleDirection | "both" | "unknown";
   /** Returns whether the rule can match any packet with these ports. */
   readonly mayMatch: (ports: LogicalPorts) => boolean;
 }
@@ -56,6 +58,7 @@ function explainNoMatch(
   { direction, mayMatch }: PortRule,
   ports: readonly LogicalSwitchPort[],
 ): string | null {
+  if (direction === "unknown") return null;
   if (direction === "from-lport" && mayMatch({}) && !mayMatch({ outport: "" }))
     return "the switch selects the outport only after the from-lport rules";
   const mayMatchAt = ({ name }: Pick<LogicalSwitchPort, "name">) =>
@@ -76,12 +79,12 @@ function listSwitchRules(view: ZoneView, ls: LogicalSwitch): PortRule[] {
   ] as const;
   const resolveSet = (name: string) => resolveNamedSet(view, name);
   return kinds.flatMap(([table, noun, rows]) =>
-    rows.map(({ _uuid: uuid, direction, match }) => ({
-      label: `${direction} ${noun} (${match})`,
-      row: { database: "nb", table, uuid, name: match },
-      direction,
+    rows.map((rule) => ({
+      label: `${rule.direction} ${noun} (${rule.match})`,
+      row: { database: "nb", table, uuid: rule._uuid, name: rule.match },
+      direction: getRuleDirection(rule),
       mayMatch: (ports) =>
-        evaluateMatch(match, { fields: new Map(Object.entries(ports)), resolveSet }) !== false,
+        evaluateMatch(rule.match, { fields: new Map(Object.entries(ports)), resolveSet }) !== false,
     })),
   );
 }

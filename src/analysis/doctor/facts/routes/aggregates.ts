@@ -14,6 +14,7 @@ import {
   listRouterTransitPorts,
   memoizeByIdentity,
 } from "#core/model/index";
+import { matchesDestination } from "#core/model/tables/enumerations";
 import type { Prefix } from "#core/net/prefix";
 import { clearHostBits, parseRoutePrefix, prefixContains } from "#core/net/prefix";
 import { findContainingPrefix, findOutermostPrefixes } from "#core/net/prefix-list";
@@ -94,7 +95,7 @@ function listDestinations(view: ZoneView, router: LogicalRouter): Prefix[] {
   const routes = view.nb.Logical_Router_Static_Route.follow(router.static_routes);
   return [
     ...listRouterPorts(view, router).flatMap(({ networks }) => networks),
-    ...routes.filter(({ policy }) => policy !== "src-ip").map(({ ip_prefix: text }) => text),
+    ...routes.filter(({ policy }) => matchesDestination(policy)).map(({ ip_prefix: text }) => text),
     ...listDynamicRoutes(view, router).map(({ ip_prefix: text }) => text),
   ].flatMap((text) => parseRoutePrefix(text) ?? []);
 }

@@ -1,4 +1,5 @@
 /** The rules that decide whether a route is advertised on a transit switch. */
+
 import type { Aggregate, RowRef, TransitPort, ZoneView } from "#core/model/index";
 import {
   findCoveringAggregate,
@@ -11,6 +12,7 @@ import {
   routerRef,
   zoneOptionRef,
 } from "#core/model/index";
+import { matchesSource } from "#core/model/tables/enumerations";
 import { parsePortAddresses } from "#core/net/port-addresses";
 import type { Prefix } from "#core/net/prefix";
 import { formatAddress, isLinkLocalNexthop, parseNexthop, parsePrefix } from "#core/net/prefix";
@@ -85,7 +87,7 @@ const COMMON_RULES: readonly RejectionRule<AdvertiseContext>[] = [
 const STATIC_RULES: readonly RejectionRule<AdvertiseContext>[] = [
   {
     name: "policy",
-    check: ({ candidate: { route } }) => (route?.policy === "src-ip" ? { reason: "source-policy" } : null),
+    check: ({ candidate: { route } }) => (matchesSource(route?.policy) ? { reason: "source-policy" } : null),
   },
   { name: "route-table", check: checkRouteTable },
   { name: "nexthop", check: checkNexthopValid },

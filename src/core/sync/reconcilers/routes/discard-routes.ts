@@ -3,6 +3,7 @@
  * part of the aggregate could follow a default route back to the zone that sent it. A work key consists of a
  * router and a network.
  */
+
 import type { Uuid } from "ovsdb-client-ts";
 import type { ChangeBatchContext, RowChange, ZoneView } from "#core/model/index";
 import {
@@ -21,6 +22,7 @@ import {
   STATIC_ROUTES_BY_NETWORK,
   splitKey,
 } from "#core/model/index";
+import { matchesDestination } from "#core/model/tables/enumerations";
 import { parsePrefix } from "#core/net/prefix";
 import type { Route } from "#core/schema/ic-sb";
 import {
@@ -95,7 +97,9 @@ export const discardRouteReconciler: Reconciler = {
     if (router === undefined) return;
     const routes = listOwnRoutesTo(view, router, network);
     const hasOwnRoute = (table: string) =>
-      routes.some((row) => !isAggregateRoute(row) && row.policy !== "src-ip" && row.route_table === table);
+      routes.some(
+        (row) => !isAggregateRoute(row) && matchesDestination(row.policy) && row.route_table === table,
+      );
     const tables = listUnprotectedTables(view, router, network).filter((table) => !hasOwnRoute(table));
     reconcileRows(view, plan, {
       database: "nb",
