@@ -40,7 +40,7 @@ export { listTenantNetworks } from "./tenant-networks.ts";
 
 export { findInterface } from "./ends/network-lookup.ts";
 export type { UsedAttachment } from "./losses/attachments.ts";
-export { findPort, listMissingPorts, listUsedAttachments } from "./losses/attachments.ts";
+export { findDeletedTransit, findPort, listMissingPorts, listUsedAttachments } from "./losses/attachments.ts";
 export type { ComparedStates } from "./losses/compared-states.ts";
 export { withMemoizationInBoth } from "./losses/compared-states.ts";
 export { compareReachability, compareReachabilityInSteps } from "./reachability.ts";

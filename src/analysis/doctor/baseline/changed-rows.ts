@@ -6,7 +6,7 @@ import { isControllerRow } from "#analysis/fixes/undo";
 import type { PathCause } from "#analysis/paths/paths";
 import { isFaultCause } from "#analysis/paths/paths";
 import type { ComparedStates } from "#analysis/reachability/index";
-import { listMissingPorts } from "#analysis/reachability/index";
+import { findDeletedTransit, listMissingPorts } from "#analysis/reachability/index";
 import type { MatchNode } from "#analysis/routing/match-parser";
 import { parseMatch } from "#analysis/routing/match-parser";
 import { isInCategory } from "#core/model/diagnostics/fault-kinds";
@@ -147,15 +147,13 @@ function listCandidates(
   ];
 }
 
-/** Finds a transit switch or a port that the paths used, and that no longer exists. */
+/** Finds a transit or a port that the paths used, and that no longer exists. */
 function findRemovedPort(loss: LossContext): ChangedRow | undefined {
   const [, after] = loss.states;
   const { attachments } = loss.paths;
-  const isDeleted = (transit: string) =>
-    after.isAvailable("icNb") && !after.ic.icNbIndexes.transitSwitchByName.has(transit);
-  for (const { transit, ports } of attachments)
-    if (ports[0]?.table === "Logical_Switch_Port" && isDeleted(transit))
-      return { zone: null, key: [transit], text: `Transit_Switch ${transit} was removed` };
+  const [transit] = attachments.flatMap((attachment) => findDeletedTransit(loss.states, attachment) ?? []);
+  if (transit !== undefined)
+    return { zone: null, key: [transit.name], text: `${transit.table} ${transit.name} was removed` };
   for (const attachment of attachments) {
     const { zone } = attachment;
     const [port] = listMissingPorts(after, attachment);

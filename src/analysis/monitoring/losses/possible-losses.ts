@@ -1,7 +1,8 @@
 /** Saves the comparison of two states if their verdicts alone show that no traffic was lost. */
 
-import type { PathGroup } from "#analysis/paths/paths";
+import type { PathGroup, PathNetwork } from "#analysis/paths/paths";
 import { deliversAny } from "#analysis/paths/total-loss";
+import { joinKey } from "#core/model/index";
 import { isHostPrefix, parsePrefix, prefixContains } from "#core/net/prefix";
 import { PathDivider } from "../shards/path-divider.ts";
 
@@ -9,7 +10,31 @@ import { PathDivider } from "../shards/path-divider.ts";
 export function mayHaveLostTraffic(before: readonly PathGroup[], after: readonly PathGroup[]): boolean {
   const working = new PathDivider(after.filter(deliversAll));
   const mayBeLost = (group: PathGroup) => mayEndAtVip(group) || working.subtract(group).length > 0;
-  return before.filter(mayDeliver).some(mayBeLost) || hasNewSubnet(before, after);
+  return (
+    before.filter(mayDeliver).some(mayBeLost) || hasNewSubnet(before, after) || mayLackUplink(before, after)
+  );
+}
+
+/**
+ * Checks whether a router that led to a physical network may have a new network of VMs. Its uplink becomes one with the
+ * loss of the `localnet` port, although the verdicts stay `reachable`.
+ */
+function mayLackUplink(before: readonly PathGroup[], after: readonly PathGroup[]): boolean {
+  const getRouterKey = ({ zone, router }: PathNetwork) => joinKey(zone, router ?? "");
+  const getKey = (network: PathNetwork) => joinKey(getRouterKey(network), network.prefix);
+  const sources = new Set(listNetworks(before, "sources").map(getKey));
+  const onlyReached = listNetworks(before.filter(mayDeliver), "destinations").filter(
+    (network) => !sources.has(getKey(network)),
+  );
+  const routers = new Set(onlyReached.map(getRouterKey));
+  return listNetworks(after, "sources").some(
+    (network) => routers.has(getRouterKey(network)) && !sources.has(getKey(network)),
+  );
+}
+
+/** Many groups share a list of networks. */
+function listNetworks(groups: readonly PathGroup[], end: "sources" | "destinations"): PathNetwork[] {
+  return [...new Set(groups.map((group) => group[end]))].flat();
 }
 
 /** A comparison ignores the gateways' records, so it can find the loss of a path whose tunnel is down. */
@@ -23,7 +48,7 @@ function mayDeliver(group: PathGroup): boolean {
  */
 function hasNewSubnet(before: readonly PathGroup[], after: readonly PathGroup[]): boolean {
   const collect = (groups: readonly PathGroup[], end: "sources" | "destinations") =>
-    new Set([...new Set(groups.map((group) => group[end]))].flat().map(({ prefix }) => prefix));
+    new Set(listNetworks(groups, end).map(({ prefix }) => prefix));
   const known = collect(before, "destinations");
   const networks = [...collect(before, "sources")].flatMap((text) => parsePrefix(text) ?? []);
   return [...collect(after, "destinations")]

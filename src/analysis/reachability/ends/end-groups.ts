@@ -9,6 +9,7 @@ import type { Interval } from "../packets/packet-space.ts";
 import { Partition } from "../packets/partition.ts";
 import type { DomainState } from "./domains.ts";
 import { listHostEnds } from "./hosts.ts";
+import { markLostUplink } from "./lost-uplinks.ts";
 import type { LocatedNetwork, PathEnd } from "./networks.ts";
 import { listNetworkEnds } from "./networks.ts";
 import { markStoppedVips } from "./stopped-vips.ts";
@@ -115,7 +116,18 @@ export function listEndGroups(domains: readonly DomainState[]): EndGroup[] {
       states.flatMap((state) => state?.host?.gateway?.networks.map(networkKey) ?? []),
     ),
   );
-  const describe = ({ zone, owner, peer, host, kind, localZones, prefix, key, fault }: LocatedNetwork) =>
+  const describe = ({
+    zone,
+    owner,
+    peer,
+    host,
+    kind,
+    localZones,
+    prefix,
+    key,
+    fault,
+    lostUplink,
+  }: LocatedNetwork) =>
     // The network of a VM's gateway port gets a group of its own (`gateways.has(key)`). Unlike the router's
     // other networks, it has no routed path to that VM.
     [
@@ -129,8 +141,11 @@ export function listEndGroups(domains: readonly DomainState[]): EndGroup[] {
       owner === null && prefix.length === 0,
       gateways.has(key) && key,
       fault?.row?.uuid,
+      lostUplink?.row?.uuid,
     ].join();
-  const networks = markStoppedVips(listNetworkEnds(domains)).filter((end) => !isUnsharedUplink(end));
+  const networks = markStoppedVips(listNetworkEnds(domains))
+    .filter((end) => !isUnsharedUplink(end))
+    .map(markLostUplink);
   const groups = groupByKeys([...networks, ...hosts], ({ states, tenantGroup }) => [
     [tenantGroup, ...states.map((state) => state && describe(state))].join(";"),
   ]);

@@ -1,6 +1,6 @@
 /** Finds the ends of the paths in a group of routing domains, and sorts them into classes. */
 
-import type { PathNetwork } from "#analysis/paths/paths";
+import type { PathCause, PathNetwork } from "#analysis/paths/paths";
 import { findIntendedPort, getEdgeNetworks } from "#analysis/routing/edge-networks";
 import type { TraceService } from "#analysis/routing/packet";
 import type { Fault } from "#core/model/diagnostics/faults";
@@ -100,6 +100,8 @@ export interface LocatedNetwork extends NetworkState {
   readonly localZones: readonly string[];
   /** The VIPs of this address that have lost their last running backend since the earlier state of a comparison. */
   readonly stoppedVips?: readonly Vip[];
+  /** Set if the network has lost its physical hosts since the earlier state of a comparison. */
+  readonly lostUplink?: PathCause;
 }
 
 export interface Vip {
@@ -194,7 +196,8 @@ function listRouterNetworks(domain: DomainState): NetworkState[] {
   return [...domain.routers.flatMap((owner) => listOwnNetworks(domain, owner)), ...listLostNetworks(domain)];
 }
 
-function isRoutable({ prefix }: NetworkState): boolean {
+/** Checks whether routers forward packets to a network. */
+export function isRoutable({ prefix }: Pick<NetworkState, "prefix">): boolean {
   return !isLinkLocal(prefix) && !isLoopback(prefix) && !isMulticast(prefix);
 }
 

@@ -6,6 +6,7 @@ import { joinKey, routerPortRef, switchPortRef } from "#core/model/index";
 import { findPeerRouterPort } from "#core/model/workloads/switch-ports";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { findView } from "#deployment/state/deployment-state";
+import type { ComparedStates } from "./compared-states.ts";
 
 /** The ports that connect a zone to a transit switch or transit router. */
 export interface UsedAttachment {
@@ -50,6 +51,20 @@ export function findPort({ nbIndexes }: ZoneView, name: string): RowRef | undefi
   const switchPort = nbIndexes.switchPortByName.get(name);
   const routerPort = nbIndexes.routerPortByName.get(name);
   return switchPort ? switchPortRef(switchPort) : routerPort && routerPortRef(routerPort);
+}
+
+/** Returns the row of an attachment's transit switch or transit router, if the later state shows that it was deleted. */
+export function findDeletedTransit(
+  [before, after]: ComparedStates,
+  { transit: name }: UsedAttachment,
+): RowRef | undefined {
+  const find = ({ ic: { icNbIndexes } }: DeploymentState): RowRef | undefined => {
+    const transitSwitch = icNbIndexes.transitSwitchByName.get(name);
+    const row = transitSwitch ?? icNbIndexes.transitRouterByName.get(name);
+    const table = transitSwitch ? "Transit_Switch" : "Transit_Router";
+    return row && { database: "icNb", table, uuid: row._uuid, name };
+  };
+  return after.isAvailable("icNb") && find(after) === undefined ? find(before) : undefined;
 }
 
 /** Lists the ports of an attachment that a state lacks. The list is empty if their zone was not read. */

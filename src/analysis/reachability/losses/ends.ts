@@ -26,6 +26,7 @@ import { listRoutingDomains } from "#deployment/domains/routing-domains";
 import { listRunningVms } from "#deployment/ports/running-vms";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
 import { findView, isLoaded } from "#deployment/state/deployment-state";
+import { findLostUplink } from "../ends/lost-uplinks.ts";
 import { findInterface } from "../ends/network-lookup.ts";
 import type { NetworkState } from "../ends/networks.ts";
 import { groupServiceAddresses } from "../ends/networks.ts";
@@ -33,7 +34,8 @@ import { listHostAddresses } from "../ends/stranded-hosts.ts";
 
 /** A row whose removal has disconnected an end that still exists. */
 export interface Removal {
-  readonly zone: string;
+  /** null for a row of IC-NB. */
+  readonly zone: string | null;
   readonly row: RowRef;
 }
 
@@ -135,6 +137,8 @@ function assessNetwork(
   const ls = earlierSwitch && findCounterpart(view.nb.Logical_Switch, earlierSwitch);
   if (earlierSwitch !== undefined && ls === undefined) return "retired";
   if (router !== undefined && getEdgeNetworks(view, router).has(key)) return "present";
+  // Without its localnet port, a switch with several routers only links them, and no longer has an edge network.
+  if (findLostUplink(end, view) !== undefined && kind === "external") return "present";
   const hasVm = ls && listSwitchPorts(view, ls).some((vm) => isVmOfNetwork(vm, end));
   if (port !== undefined && isInterfaceRemoved(owner.view, port, later))
     return hasVm ? { zone, row: routerPortRef(port) } : "retired";

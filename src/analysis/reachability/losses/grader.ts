@@ -10,16 +10,17 @@ import type {
 import { getCauseKey, isLocalPath, listEndZones } from "#analysis/paths/paths";
 import { joinKey, memoizeByIdentity } from "#core/model/index";
 import { REQUESTED_CHASSIS_OPTION } from "#core/schema/keys/index";
-import { groupByKeys } from "#core/util/group-by";
+import { groupByKeys, selectDistinct } from "#core/util/group-by";
 import { getOrCreate } from "#core/util/maps";
 import type { EndGroup } from "../ends/end-groups.ts";
+import { findLostUplink } from "../ends/lost-uplinks.ts";
 import type { PathEnd } from "../ends/networks.ts";
 import { isStoppedVip } from "../ends/stopped-vips.ts";
 import { mayDropMore } from "../probes/compare-probes.ts";
 import type { ProbedPair, ProbedPaths } from "../probes/pair-results.ts";
 import { isUnknown } from "../probes/probes.ts";
 import type { UsedAttachment } from "./attachments.ts";
-import { listMissingPorts, listUsedAttachments } from "./attachments.ts";
+import { findDeletedTransit, listMissingPorts, listUsedAttachments } from "./attachments.ts";
 import { workedByChance } from "./chance-colocation.ts";
 import type { ComparedStates } from "./compared-states.ts";
 import type { EndState, Removal } from "./ends.ts";
@@ -97,7 +98,10 @@ export class LossGrader {
           grade: gradeExtent(part.isClosed),
         };
         if (graded.grade !== "closed" && graded.grade !== "removed") return graded;
-        return { ...graded, causes: removed ? [describeRemoval(removed)] : closingCauses };
+        if (removed) return { ...graded, causes: [describeRemoval(removed)] };
+        // The paths of a network that has disappeared have no trace that could show the cause.
+        const uplinks = change.after === null ? this.#listLostUplinks(part.destinations) : [];
+        return { ...graded, causes: uplinks.length > 0 ? uplinks : closingCauses };
       });
     };
     const hasLostOnlyVips = change.causes.every(({ cause }) => cause === "no-service");
@@ -105,6 +109,14 @@ export class LossGrader {
     return this.#groupByState(pair.from, change.sources, false).flatMap(([from, sources]) =>
       byDestination.flatMap(([to, destinations]) => gradeEnds(sources, destinations, [from, to])),
     );
+  }
+
+  #listLostUplinks(ends: readonly PathEnd[]): PathCause[] {
+    const causes = ends.flatMap(({ network, states: [earlier] }) => {
+      const view = this.#states[1].loadedZones.get(network.zone)?.view;
+      return (earlier && view && findLostUplink(earlier, view)) ?? [];
+    });
+    return selectDistinct(causes, getCauseKey);
   }
 
   #groupByState(group: EndGroup, networks: readonly PathNetwork[], hasLostOnlyVips: boolean) {
@@ -118,7 +130,7 @@ export class LossGrader {
 
   /**
    * Checks the attachments that the lost traffic needed. `removal` is set if such an attachment has lost all
-   * of its ports, and `isDamaged` if it has lost at least one.
+   * of its ports or its transit, and `isDamaged` if it has lost at least one.
    *
    * @param isTotal whether all traffic is lost; if not, no attachment is reported
    */
@@ -135,10 +147,18 @@ export class LossGrader {
     const findLost = (isLost: (attachment: UsedAttachment) => boolean) =>
       [...alternatives.values()].find((attachments) => attachments.every(isLost))?.[0];
     const countMissing = (attachment: UsedAttachment) => listMissingPorts(after, attachment).length;
-    const removed = findLost((attachment) => countMissing(attachment) === attachment.ports.length);
-    const row = removed?.ports.at(-1);
+    const findRemoval = (attachment: UsedAttachment): Removal | undefined => {
+      const { zone, ports } = attachment;
+      const missing = countMissing(attachment);
+      // The controllers delete the switch ports with a transit switch, and leave the router ports behind.
+      const transit = missing > 0 ? findDeletedTransit(this.#states, attachment) : undefined;
+      if (transit !== undefined) return { zone: null, row: transit };
+      const row = missing === ports.length ? ports.at(-1) : undefined;
+      return row && { zone, row };
+    };
+    const removed = findLost((attachment) => findRemoval(attachment) !== undefined);
     return {
-      removal: removed && row && { zone: removed.zone, row },
+      removal: removed && findRemoval(removed),
       isDamaged: findLost((attachment) => countMissing(attachment) > 0) !== undefined,
     };
   }

@@ -266,8 +266,8 @@ function omitLocalBackends(traced: TraceResult): TraceResult {
 }
 
 /**
- * Like `runProbe`, but also handles a VIP whose backends have stopped, and a shadowed VM, whose address is within
- * another, more specific network.
+ * Like `runProbe`, but also handles a VIP whose backends have stopped, a network that has lost its uplink, and a
+ * shadowed VM, whose address is within another, more specific network.
  *
  * If the probe of such a VM fails, it is repeated with another address of the VM's network. If the
  * configuration stops that address on purpose, the shadowing is not reported, because separate tenants may
@@ -281,8 +281,9 @@ export function runPathProbe(
   lookups: Lookup[],
 ): ProbeResult {
   const result = runProbe(deployment, source, destination, probe, lookups);
-  const stopped = findStoppedVip(destination, probe.service);
-  if (stopped !== null) return { ...createFailure(stopped), traced: result };
+  const lostUplink = result.works || isUnknown(result) ? destination.lostUplink : undefined;
+  const stopped = findStoppedVip(destination, probe.service) ?? lostUplink;
+  if (stopped !== undefined) return { ...createFailure(stopped), traced: result };
   const hosts = [
     ...listHostsAt(probe.from, probe.source),
     ...listHostsAt(probe.to, probe.destination),

@@ -40,8 +40,11 @@ export function hasDynamicEnd(deployment: DeploymentState, flow: WorkingFlow): b
   );
 }
 
-/** Checks whether a zone has lost a router port together with the switch port that referred to it. */
+/** Checks whether a transit was deleted, or a zone has lost a router port with the switch port that referred to it. */
 export function hasRemovedAttachment(before: DeploymentState, after: DeploymentState): boolean {
+  const listTransits = ({ ic: { icNb } }: DeploymentState) =>
+    [...icNb.Transit_Switch, ...icNb.Transit_Router].map(({ name }) => name);
+  if (listTransits(before).some((name) => !listTransits(after).includes(name))) return true;
   return [...before.loadedZones.values()].some(({ name: zone, view }) => {
     const { nb } = findView(after, { zone });
     const names = new Set([...nb.Logical_Switch_Port, ...nb.Logical_Router_Port].map(({ name }) => name));

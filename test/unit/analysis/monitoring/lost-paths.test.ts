@@ -246,6 +246,6 @@ test("a deleted transit switch is one loss that names the switch", () => {
     return fixture.drop("ic.nb", "Transit_Switch", "ts2");
   });
   expect(follower.report.health.findings.filter(({ code }) => code === "IC0655")).toMatchObject([
-    { id: "IC0655:ts2", text: "2 paths lost (closed): Transit_Switch ts2 was removed" },
+    { id: "IC0655:ts2/removed", text: "2 paths lost (removed): Transit_Switch ts2 was removed" },
   ]);
 });
