@@ -55,7 +55,7 @@ export interface PathCause extends Pick<TraceObstacle, "zone" | "text" | "row" |
 /**
  * Networks that the routers treat alike. Each source and each destination form one path. The sources belong to one
  * router or switch, and the destinations to one zone. They belong to several routers only if the configuration stops
- * all requests in the source's zone, so that the verdict is `blocked` or `not-connected`.
+ * all requests in the source's zone, so that the verdict is `blocked` or `not-connected`, or if the paths are inferred.
  *
  * In that case, the causes describe only the first destination. Call `splitByRouter` if the router of each
  * destination matters.
@@ -87,6 +87,11 @@ export interface PathGroup extends PathSet {
    * the paths from a peer, because its routes are not visible.
    */
   readonly isOneWay?: true;
+  /**
+   * Set if no packet could be traced, because a configured zone at one end was not read. The verdict is `unknown`. The
+   * zone's networks are those that it advertises, and those to which other zones route through its ports.
+   */
+  readonly isInferred?: true;
 }
 
 /** The passage of a request or a reply from one zone to another, or between the two routers of a local path. */
@@ -109,7 +114,7 @@ export interface CrossingEnd {
 /** The result of `analyzeReachability`. */
 export interface Reachability {
   readonly groups: readonly PathGroup[];
-  /** The zones that are connected but were not read, except for peers. The paths that start in them are not known. */
+  /** The zones that are connected but were not read, except for peers. Their known paths count as `unknown`. */
   readonly unreadZones: readonly string[];
 }
 
@@ -143,7 +148,7 @@ export const LOSS_GRADES = ["closed", "removed", "unknown", "narrowed", "retired
  *
  * - `retired`: a zone at one end is drained or decommissioned, or the switch, VIP or VM at one end was deleted.
  *   A local path that worked only during a drain or a failover has this grade too.
- * - `removed`: a connection between the ends was deleted, or a next hop or the last backend of a VIP is not running.
+ * - `removed`: a connection between the ends, such as their transit switch, was deleted, or a next hop or the last backend of a VIP is not running.
  * - `closed`: all TCP traffic or all UDP traffic is lost, for the network or for one of its VMs.
  * - `unknown`: some traffic can no longer be evaluated, or a peer has withdrawn the network.
  * - `narrowed`: any smaller loss.
@@ -178,6 +183,11 @@ export function listEnds({ sources, destinations }: PathSet): PathNetwork[] {
 /** Returns the zone of the sources and the zone of the destinations. */
 export function listEndZones(set: PathSet): string[] {
   return listEnds(set).map(({ zone }) => zone);
+}
+
+/** Checks whether the verdict of some paths rests on more than the absence of a zone's rows. */
+export function isTraced({ isInferred }: PathGroup): boolean {
+  return isInferred !== true;
 }
 
 /** Checks whether a set joins two routers of one zone. */

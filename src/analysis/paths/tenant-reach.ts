@@ -15,7 +15,7 @@ import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isPeer } from "#deployment/state/deployment-state";
 import { findPathRouter } from "./path-routers.ts";
 import type { PathGroup, PathNetwork } from "./paths.ts";
-import { splitByRouter } from "./paths.ts";
+import { isTraced, splitByRouter } from "./paths.ts";
 import { deliversAny } from "./total-loss.ts";
 
 /** All values of `TenantLink.state`, from the strongest evidence of traffic to the weakest. */
@@ -72,7 +72,7 @@ export function summarizeTenantReach(
       isIntended: known?.isIntended !== false && isIntended(deployment, from, to),
     });
   };
-  for (const group of groups) {
+  for (const group of groups.filter(isTraced)) {
     const state = findLinkState(group);
     if (state === null) continue;
     for (const { sources, destinations } of splitByRouter(group))
@@ -102,7 +102,7 @@ export function summarizeTenantReach(
     .sort((a, b) => compareNatural(a.name, b.name));
 }
 
-/** Pairs each tenant that has a port in an unreadable zone with its partners. No path starts in such a zone. */
+/** Pairs each tenant that has a port in an unreadable zone with its partners. No trace starts in such a zone. */
 function listUntracedPairs(deployment: DeploymentState): (readonly [Tenant, Tenant])[] {
   const named = getTenantSelection(deployment)?.named;
   const isUnreadable = (zone: string) =>

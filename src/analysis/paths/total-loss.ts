@@ -4,7 +4,7 @@ import { isInCategory } from "#core/model/diagnostics/fault-kinds";
 import { joinKey } from "#core/model/index";
 import { groupByKeys } from "#core/util/group-by";
 import type { PathCause, PathGroup, PathNetwork } from "./paths.ts";
-import { isFaultCause, splitByRouter } from "./paths.ts";
+import { isFaultCause, isTraced, splitByRouter } from "./paths.ts";
 
 /**
  * Returns a test for whether a broken group of paths is part of a total loss. The paths from router A to
@@ -16,8 +16,10 @@ import { isFaultCause, splitByRouter } from "./paths.ts";
  * The routers of a peer count as one router.
  */
 export function createTotalLossTest(groups: readonly PathGroup[]): (group: PathGroup) => boolean {
-  const byDirection = groupByKeys(groups.flatMap(splitByRouter), ({ sources: [from], destinations: [to] }) =>
-    isOfRouter(from) && isOfRouter(to) ? [getDirectionKey(from, to)] : [],
+  const byDirection = groupByKeys(
+    groups.filter(isTraced).flatMap(splitByRouter),
+    ({ sources: [from], destinations: [to] }) =>
+      isOfRouter(from) && isOfRouter(to) ? [getDirectionKey(from, to)] : [],
   );
   const selectDirections = (isSelected: (own: readonly PathGroup[]) => boolean) =>
     new Set([...byDirection].flatMap(([key, own]) => (isSelected(own) ? key : [])));

@@ -32,7 +32,7 @@ export type { OtherFamilyTrace, TrafficResult } from "./family-traces.ts";
 export { traceTraffic } from "./family-traces.ts";
 export { getProbedPairs } from "./probed-paths.ts";
 export { formatTraceArguments } from "./probes/probes.ts";
-export { analyzeReachability, analyzeReachabilityInSteps } from "./reachability.ts";
+export { analyzeReachability, analyzeReachabilityInSteps, listTracedPaths } from "./reachability.ts";
 export type { TenantNetwork } from "./tenant-networks.ts";
 export { listTenantNetworks } from "./tenant-networks.ts";
 

@@ -28,6 +28,7 @@ import { markForbiddenTraffic } from "./losses/forbidden-traffic.ts";
 import type { PacketField, PacketSet, PacketSpace } from "./packets/packet-space.ts";
 import { NO_PACKETS } from "./packets/packet-space.ts";
 import { SetTree } from "./packets/set-tree.ts";
+import { describeUnreadZone } from "./probes/causes.ts";
 import { separateCommonNetworks } from "./probes/common-networks.ts";
 import type { ProbedPair, ProbedPaths, StateResults } from "./probes/pair-results.ts";
 import type { ProbeResult } from "./probes/probes.ts";
@@ -317,7 +318,8 @@ function findUnreadDatabase(deployment: DeploymentState, { from, to }: Probe): P
     listUnavailableDatabases(deployment).some((database) => database.zone === zone) ||
     (isPeer(deployment.zones.get(zone)) && !states.some((state) => state?.peer));
   const zone = [from, to].find(isUnread)?.network.zone;
-  if (zone === undefined && deployment.isAvailable("icSb")) return null;
-  const text = zone === undefined ? "IC-SB was not read" : `the databases of zone ${zone} were not read`;
+  if (zone !== undefined) return createFailure(describeUnreadZone(zone));
+  if (deployment.isAvailable("icSb")) return null;
+  const text = "IC-SB was not read";
   return createFailure({ verdict: "unknown", cause: "zone-unavailable", zone: null, text, trace: null });
 }

@@ -21,10 +21,16 @@ import { selectDistinct } from "#core/util/group-by";
 import type { Steps } from "#core/util/steps";
 import { runSteps } from "#core/util/steps";
 import { listRoutingDomains } from "#deployment/domains/routing-domains";
-import { DEPLOYMENT, DeploymentState, isPeer, listPeerZones } from "#deployment/state/deployment-state";
+import {
+  DEPLOYMENT,
+  DeploymentState,
+  isPeer,
+  listPeerZones,
+  withMemoizationInSteps,
+} from "#deployment/state/deployment-state";
 import { omitIgnoredOptions } from "#deployment/state/ignored-options";
 import type { PathCause, PathGroup, PathVerdict, Reachability, ReachabilityChange } from "../paths/paths.ts";
-import { EFFECTS_BY_SEVERITY, getCauseKey, isLocalPath, PATH_VERDICTS } from "../paths/paths.ts";
+import { EFFECTS_BY_SEVERITY, getCauseKey, isLocalPath, isTraced, PATH_VERDICTS } from "../paths/paths.ts";
 import { omitObservedFaults } from "../trace/index.ts";
 import { restrictBackendLosses } from "./backends.ts";
 import { selectComparedDomains } from "./compared-domains.ts";
@@ -50,6 +56,7 @@ import { getResultKey, isUnknown } from "./probes/probes.ts";
 import type { RouterPair } from "./router-pairs.ts";
 import { listRoutedPairs } from "./router-pairs.ts";
 import { findGatewayMove } from "./sharing/gateway-moves.ts";
+import { listUnreadPaths } from "./unread-paths.ts";
 
 /**
  * Evaluates every path of a routing domain with the pipeline of `ovn-icctl trace`: between two zones, and between two
@@ -69,9 +76,16 @@ export function* analyzeReachabilityInSteps(deployment: DeploymentState): Steps<
   const known = analyses.get(deployment);
   if (known !== undefined) return known;
   const state = deployment.withOptionalIc();
-  const reachability = buildReachability(state, yield* getProbedPairs(state), 0);
+  const traced = buildReachability(state, yield* getProbedPairs(state), 0);
+  const inferred = yield* withMemoizationInSteps(state, listUnreadPaths(state));
+  const reachability = { ...traced, groups: [...traced.groups, ...inferred] };
   analyses.set(deployment, reachability);
   return reachability;
+}
+
+/** Lists the paths that were traced. Only these are evidence for a finding or a refusal. */
+export function listTracedPaths(deployment: DeploymentState): PathGroup[] {
+  return analyzeReachability(deployment).groups.filter(isTraced);
 }
 
 /** The checks, the topology and the plan of one state share the result. */
@@ -205,7 +219,7 @@ export interface PathPrediction {
  * Like `compareReachability`, but also lists the paths that become broken or partly broken. These include the paths
  * that are new, and therefore lose no traffic. An unknown path is omitted if the change does not alter its trace.
  *
- * Afterwards, `analyzeReachability` returns the paths of the selected domains for both states, without tracing again.
+ * Afterwards, `analyzeReachability` returns the traced paths of the selected domains for both states.
  * The backends of load balancers are also checked only in these domains.
  *
  * @param isSelected selects the domains in which the states can differ; default: all

@@ -19,7 +19,7 @@ import type { PortBinding, Route } from "#core/schema/ic-sb";
 import { PORT_ROUTER_KEY, TRANSIT_ROUTER_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPolicy } from "#core/schema/nb";
 import { findZoneByUuid } from "../ports/resolved-ports.ts";
-import type { DeploymentState } from "../state/deployment-state.ts";
+import type { DeploymentState, ZoneState } from "../state/deployment-state.ts";
 import { isPeer } from "../state/deployment-state.ts";
 import { getDomainRows } from "./domain-rows.ts";
 import type { RoutingDomain } from "./routing-domains.ts";
@@ -40,13 +40,22 @@ export interface PeerNetwork {
 
 /** Lists the networks that peers advertise in a routing domain, and those to which a readable zone routes through them. */
 export function listPeerNetworks(deployment: DeploymentState, domain: RoutingDomain): PeerNetwork[] {
+  return listRemoteNetworks(deployment, domain, isPeer);
+}
+
+/** Like `listPeerNetworks`, for any zones whose NB was not read. */
+export function listRemoteNetworks(
+  deployment: DeploymentState,
+  domain: RoutingDomain,
+  isSelected: (zone: ZoneState) => boolean,
+): PeerNetwork[] {
   if (domain.unreadZones.length === 0) return [];
   const found = new Map<string, PeerNetwork>();
   const add = (prefix: string, port: PortBinding | undefined, route?: Route) => {
     const owner = (route ?? port)?.availability_zone;
     const origin = route === undefined || isAggregateRoute(route) ? null : route.origin;
     const zone = owner === undefined ? undefined : findZoneByUuid(deployment, owner);
-    if (zone === undefined || !isPeer(zone) || isOfReadableRouter(deployment, port)) return;
+    if (zone === undefined || !isSelected(zone) || isOfReadableRouter(deployment, port)) return;
     const key = networkKey(prefix);
     const tenant = port && findTransitTenants(deployment, port.transit_switch)?.ports.get(port.logical_port);
     const id = joinKey(zone.name, key, tenant?.tenantName ?? "");

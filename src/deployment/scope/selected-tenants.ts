@@ -33,7 +33,7 @@ export interface TenantSelection {
   excludesPort(zone: string | null, name: string | null | undefined): boolean;
   /**
    * Checks whether some paths concern only other tenants. A path between a named tenant and an excluded one is a leak,
-   * and is included unless it is known to deliver nothing.
+   * and is included unless it is known to deliver nothing, or is only inferred.
    */
   excludesPaths(paths: TenantPaths): boolean;
 }
@@ -42,9 +42,11 @@ interface TenantPaths extends Readonly<Record<"sources" | "destinations", readon
   /** A `PathVerdict`. A change or a loss has none, and concerns paths that deliver packets in one of two states. */
   readonly verdict?: string;
   readonly isOneWay?: true;
+  readonly isInferred?: true;
 }
 
-function mayDeliver({ verdict = "", isOneWay }: TenantPaths): boolean {
+function mayDeliver({ verdict = "", isOneWay, isInferred }: TenantPaths): boolean {
+  if (isInferred) return false;
   return isOneWay || !["blocked", "not-connected", "broken"].includes(verdict);
 }
 

@@ -3,7 +3,7 @@
 import { describeCause } from "#analysis/paths/descriptions";
 import { listEndZones } from "#analysis/paths/paths";
 import { countAllPaths } from "#analysis/paths/summary";
-import { analyzeReachability } from "#analysis/reachability/index";
+import { listTracedPaths } from "#analysis/reachability/index";
 import { groupByKeys } from "#core/util/group-by";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 
@@ -17,7 +17,7 @@ export interface ZonePaths {
 
 /** Evaluates all paths, and selects those that would be affected by the removal of a zone. */
 export function findZonePaths(deployment: DeploymentState, name: string): ZonePaths {
-  const groups = analyzeReachability(deployment).groups.filter(
+  const groups = listTracedPaths(deployment).filter(
     (group) => listEndZones(group).includes(name) || group.crossings.some(({ to }) => to.zone === name),
   );
   const byZone = groupByKeys(groups, (group) =>

@@ -3,7 +3,7 @@
 import type { PathGroup, PathNetwork } from "#analysis/paths/paths";
 import { isBroken, isLocalPath, listEnds, splitByRouter } from "#analysis/paths/paths";
 import { getDirectionKey, lacksRoute, mayWork } from "#analysis/paths/total-loss";
-import { analyzeReachability } from "#analysis/reachability/index";
+import { listTracedPaths } from "#analysis/reachability/index";
 import { joinKey, memoizeByIdentity } from "#core/model/index";
 import { groupByKeys } from "#core/util/group-by";
 import { listLinkedRouters } from "#deployment/domains/local-parts";
@@ -75,7 +75,7 @@ function selectFamily(groups: readonly PathGroup[], family: 4 | 6): PathGroup[] 
  * fault withholds its route, because two routers of one zone need not be connected.
  */
 const groupPathsByEnd = memoizeByIdentity((deployment: DeploymentState) =>
-  groupByKeys(analyzeReachability(deployment).groups.filter(isEvidence).flatMap(splitByRouter), (group) =>
+  groupByKeys(listTracedPaths(deployment).filter(isEvidence).flatMap(splitByRouter), (group) =>
     listEnds(group).flatMap(({ zone, router }) => [joinKey(zone), joinKey(zone, router ?? "")]),
   ),
 );

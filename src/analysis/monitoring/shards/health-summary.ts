@@ -6,8 +6,8 @@ import { createPathMatcher } from "#analysis/doctor/confirmation/finding-confirm
 import type { DoctorFinding, DoctorReport, FindingConfirmer, Mute } from "#analysis/doctor/index";
 import { applyMutes, getFindingState } from "#analysis/doctor/index";
 import { listFindingZones } from "#analysis/doctor/model/doctor-finding";
-import type { PathGroup } from "#analysis/paths/paths";
-import { isBroken } from "#analysis/paths/paths";
+import type { PathGroup, PathNetwork } from "#analysis/paths/paths";
+import { isBroken, listEnds } from "#analysis/paths/paths";
 import type { PathCounts } from "#analysis/paths/summary";
 import { countAllPaths, countByVerdict } from "#analysis/paths/summary";
 import type { AssertionState } from "#analysis/reachability/index";
@@ -220,12 +220,28 @@ const NO_PATHS: TransitPaths = { transit: "", counts: countByVerdict([]), groups
  */
 const addUnknownPaths = memoizeByIdentity(({ transit, groups: earlier }: TransitPaths) =>
   memoizeByIdentity(({ groups, counts }: TransitPaths): TransitPaths => {
-    const evaluated = new PathDivider(groups);
-    const missing = earlier.flatMap((group) =>
-      evaluated
-        .subtract(group)
-        .map((set): PathGroup => ({ ...group, ...set, verdict: "unknown", causes: [], crossings: [] })),
+    // The networks of a zone that was read in only one of the two results have their routers only in that one.
+    const unread = new Set(
+      [...groups, ...earlier]
+        .flatMap(listEnds)
+        .flatMap((end) => (end.router === null && end.switch === undefined ? end.zone : [])),
     );
+    const omitRouters = memoizeByIdentity((networks: readonly PathNetwork[]) =>
+      unread.has(networks[0]?.zone ?? "") ? networks.map((own) => ({ ...own, router: null })) : networks,
+    );
+    const normalize = (group: PathGroup) => ({
+      ...group,
+      sources: omitRouters(group.sources),
+      destinations: omitRouters(group.destinations),
+    });
+    const evaluated = new PathDivider(groups.map(normalize));
+    const missing = earlier
+      .map(normalize)
+      .flatMap((group) =>
+        evaluated
+          .subtract(group)
+          .map((set): PathGroup => ({ ...group, ...set, verdict: "unknown", causes: [], crossings: [] })),
+      );
     const total = { ...counts, unknown: counts.unknown + countAllPaths(missing) };
     return { transit, counts: total, groups: [...groups, ...missing] };
   }),

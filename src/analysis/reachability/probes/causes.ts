@@ -75,6 +75,12 @@ export function assessObstacle(
   };
 }
 
+/** Returns the cause of a path that has no trace, because a zone at its end was not read. */
+export function describeUnreadZone(zone: string): PathCause {
+  const text = `the databases of zone ${zone} were not read`;
+  return { verdict: "unknown", cause: "zone-unavailable", zone: null, text, trace: null };
+}
+
 /** Returns the filter that rejects a route. The result is null if any path of the route works or has a fault. */
 export function findRouteFilter(paths: readonly RoutePath[]): RouteRejection | null {
   const found = selectClassification(listRouteRejections(paths));

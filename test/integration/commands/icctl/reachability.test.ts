@@ -51,15 +51,15 @@ test("paths between zones that cannot be read are reported as unknown, not as ab
     run("reachability"),
     startMonitor(sandbox.env),
   ]);
-  expect(status).toContain("Paths between zones: unknown.");
-  expect(parseJsonOutput(json)).toMatchObject({ paths: null });
+  expect(status).toContain("Paths between zones: 2 unknown");
+  expect(parseJsonOutput(json)).toMatchObject({ paths: { unknown: 2 } });
   expect(reachability).toContain("Reachability unknown");
   const scrape = async () => (await fetch(`http://${monitor.address}/metrics`)).text();
   await waitUntil(
     async () => /^ovn_ic_analysis_timestamp_seconds [1-9]/m.test(await scrape()),
     "the first analysis ends",
   );
-  expect(await scrape()).not.toMatch(/^ovn_ic_paths/m);
+  expect(await scrape()).toMatch(/^ovn_ic_paths\{.*"unknown".*\} 2$/m);
 });
 
 test("a fault and a filter affect only their own tenant, live and in a snapshot", async () => {

@@ -53,7 +53,7 @@ test("status reports an unreadable database and gives no verdict on its zone", a
   const zone = await runOvnIc(sandbox, "status", "--zone=az2");
   expect(zone.status).toBe(1);
   expect(zone.stdout).toMatch(
-    /^Zone az2 could not be fully checked; 1 path is unknown\.$[\s\S]*^az2 +databases +unknown +SB: .*$/m,
+    /^Zone az2 could not be fully checked; 2 paths are unknown\.$[\s\S]*^az2 +databases +unknown +SB: .*$/m,
   );
   for (const line of [
     "status",

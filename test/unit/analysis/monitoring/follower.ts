@@ -32,6 +32,22 @@ export function omitDatabases(
   );
 }
 
+/** Returns a state in which the NB of a zone is unreadable. */
+export function omitNb(deployment: DeploymentState, name: string): DeploymentState {
+  const { dumps, rows } = deployment;
+  const index = deployment.getConfigIndex(name);
+  return new DeploymentState(
+    {
+      ...dumps,
+      zones: dumps.zones.map((zone, i) => (i === index ? { ...zone, nb: buildUnreachable("nb") } : zone)),
+    },
+    {
+      ...rows,
+      zones: rows.zones.map((zone, i) => (i === index ? { ...zone, nb: createEmptyRowSource("nb") } : zone)),
+    },
+  );
+}
+
 /** Follows a series of states, each of which is sharded. */
 export class Follower {
   readonly incremental = new IncrementalHealth(TIMEOUT_MS, 1);

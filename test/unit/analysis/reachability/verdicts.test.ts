@@ -222,7 +222,10 @@ test("a path to a zone that was not read is unknown, unless the sending zone bre
     },
   });
   const healthy = withoutAz2(createDeploymentWithVms());
-  expect(summarize(healthy)).toEqual({ [FORWARD]: "unknown zone-unavailable" });
+  expect(summarize(healthy)).toEqual({
+    [FORWARD]: "unknown zone-unavailable",
+    [BACK]: "unknown zone-unavailable",
+  });
   const deployment = new DeploymentState(healthy.dumps);
   const [source = "", target = ""] = analyzeReachability(deployment).groups[0]?.causes[0]?.trace ?? [];
   // Without the zone, the address would select the port of another tenant in az1.
@@ -234,6 +237,7 @@ test("a path to a zone that was not read is unknown, unless the sending zone bre
   expect(analyzeReachability(new DeploymentState(healthy.dumps)).unreadZones).toEqual(["az2"]);
   expect(summarize(withoutAz2(setRoutes(createDeploymentWithVms(), "drop")))).toEqual({
     [FORWARD]: "broken no-route",
+    [BACK]: "unknown zone-unavailable",
   });
 });
 

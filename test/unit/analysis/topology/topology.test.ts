@@ -102,7 +102,7 @@ test("lists unavailable databases and omits the results that depend on them", ()
   expect(transits[0]?.ports[1]).toMatchObject({ active: { name: "gw2", drained: null }, standby: null });
   expect(verdict).toEqual({
     state: "unknown",
-    text: "az2 could not be fully checked; 1 path is unknown",
+    text: "az2 could not be fully checked; 2 paths are unknown",
   });
   expect(unavailable).toMatchObject([{ zone: "az2", reason: expect.stringContaining("no server") }]);
   expect(routes.map(({ ruleChain, outcomes }) => [ruleChain === null, outcomes.length])).toEqual([

@@ -3,7 +3,7 @@ import { changeNexthopFix, showRowFix } from "#analysis/fixes/fixes";
 import type { ChangeFinding, SimulatedChange } from "#analysis/fixes/simulated-change";
 import type { PathGroup } from "#analysis/paths/paths";
 import { isBroken } from "#analysis/paths/paths";
-import { analyzeReachability } from "#analysis/reachability/index";
+import { listTracedPaths } from "#analysis/reachability/index";
 import { listPolicies, resolveRerouteNexthops } from "#analysis/routing/router-decision";
 import { omitRouteCopies } from "#analysis/routing/row-copies";
 import { createFaultId } from "#core/model/diagnostics/faults";
@@ -191,7 +191,7 @@ function isWorking({ verdict }: PathGroup): boolean {
 
 /** Groups the paths by the zone and router at which they start. */
 const groupPathsBySource = memoizeByIdentity((deployment: DeploymentState) =>
-  groupByKeys(analyzeReachability(deployment).groups, ({ sources: [first] }) =>
+  groupByKeys(listTracedPaths(deployment), ({ sources: [first] }) =>
     first?.router ? [joinKey(first.zone, first.router)] : [],
   ),
 );

@@ -12,7 +12,7 @@ import { showRowFix, traceFix } from "#analysis/fixes/fixes";
 import { undoFix } from "#analysis/fixes/undo";
 import { describeCause, describeLoss } from "#analysis/paths/descriptions";
 import type { PathGroup, PathSet } from "#analysis/paths/paths";
-import { isFaultCause, isLocalPath, listEndZones } from "#analysis/paths/paths";
+import { isFaultCause, isLocalPath, isTraced, listEndZones } from "#analysis/paths/paths";
 import { mayWork } from "#analysis/paths/total-loss";
 import { analyzeReachability } from "#analysis/reachability/index";
 import { omitObservedFaults } from "#analysis/trace/index";
@@ -63,7 +63,7 @@ export function findCutOffZones(
   const stopped = new Set(losses.filter(isStopped).flatMap(listLinkedZones));
   if (scope !== null || stopped.size === 0) return [];
   const open = [
-    ...groups.filter((group) => group.verdict === "unknown" || mayWork(group)),
+    ...groups.filter(isTraced).filter((group) => group.verdict === "unknown" || mayWork(group)),
     ...losses.filter(({ grade }) => grade === "unknown"),
   ];
   for (const zone of open.flatMap(listLinkedZones)) stopped.delete(zone);

@@ -5,7 +5,7 @@ import type { PathGroup } from "#analysis/paths/paths";
 import { isLocalPath, listEndZones } from "#analysis/paths/paths";
 import { sortPathSets } from "#analysis/paths/summary";
 import { lacksRoute, mayWork } from "#analysis/paths/total-loss";
-import { analyzeReachability } from "#analysis/reachability/index";
+import { listTracedPaths } from "#analysis/reachability/index";
 import { createCutOffId, createFaultId, isFaultOfKind } from "#core/model/diagnostics/faults";
 import { listNatPorts } from "#core/model/gateways/gateway-ports";
 import type { ZoneView } from "#core/model/index";
@@ -56,7 +56,7 @@ export const zoneCutOff = defineCheck({
         ({ zone: owner, routerPort }) => isLoaded(owner) && routerPort && hasNatOrVip(owner.view, routerPort),
       );
     if (isTranslated) return;
-    const paths = analyzeReachability(deployment).groups.filter(
+    const paths = listTracedPaths(deployment).filter(
       (group) => !isLocalPath(group) && listEndZones(group).includes(name),
     );
     // A broken path has a finding of its own.
