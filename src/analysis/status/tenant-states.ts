@@ -1,6 +1,6 @@
 /** Derives the status of each tenant from its own findings, and from the zones and IC databases that it uses. */
 
-import { memoizeByIdentity } from "#core/model/index";
+import { joinKey, memoizeByIdentity } from "#core/model/index";
 import { groupByKeys, selectDistinct } from "#core/util/group-by";
 import { getOrCreate } from "#core/util/maps";
 import { compareNatural } from "#core/util/natural-order";
@@ -22,7 +22,7 @@ import { getFindingState } from "../doctor/index.ts";
 import { listFindingZones } from "../doctor/model/doctor-finding.ts";
 import type { AttributedFinding } from "./attribution.ts";
 import { assessCauses, findWorst, toHealth, toUnknownHealth } from "./finding-health.ts";
-import type { Health, HealthState, TenantStatus, ZoneStatus } from "./health.ts";
+import type { DeploymentStatus, Health, HealthState, TenantStatus, ZoneStatus } from "./health.ts";
 import { isDoubtful } from "./health.ts";
 
 interface SharedStatus {
@@ -88,6 +88,18 @@ export function deriveTenantStatuses(
     tenants.push({ kind: "router", name, ...deriveTenantHealth(deployment, own, [], shared) });
   }
   return tenants;
+}
+
+/**
+ * @internal Keeps the tenants of `all` unknown in a status that was derived from some of its findings. An omitted
+ * finding can be the failure of a zone that they use.
+ */
+export function keepUnknownTenants(selected: DeploymentStatus, all: DeploymentStatus): DeploymentStatus {
+  const getKey = ({ kind, name }: TenantStatus) => joinKey(kind, name);
+  const unknown = new Map(
+    all.transits.flatMap((own) => (own.state === "unknown" ? [[getKey(own), own]] : [])),
+  );
+  return { ...selected, transits: selected.transits.map((own) => unknown.get(getKey(own)) ?? own) };
 }
 
 /** @internal Lists the zones on which the state of a domain depends. */

@@ -15,6 +15,7 @@ import { getShownState, HEALTH_STATES, listTenantFaults } from "../status/health
 import { listNextSteps } from "../status/next-steps.ts";
 import { listSelectedPaths, omitOtherTenants, selectTransitStatuses } from "../status/selected-findings.ts";
 import { deriveStatus, selectShownStatus } from "../status/status.ts";
+import { keepUnknownTenants } from "../status/tenant-states.ts";
 import { summarizeStatus } from "../status/verdict.ts";
 import { listCauses, listViolatedAssertions } from "./causes.ts";
 import { buildDestinations } from "./destinations.ts";
@@ -60,7 +61,7 @@ export function assembleTopology(
 ): Topology {
   const selected = selectZoneResults(deployment, wholeReport, allPaths, selectedZones);
   const { report, paths, hasTenant, hasPort } = selected;
-  const status = deriveSelectedStatus(deployment, selected);
+  const status = deriveSelectedStatus(deployment, selected, wholeReport);
   const selection = describeSelection(deployment, selectedZones);
   const unchecked = new Set(
     report.skipped.flatMap(({ failed, zone, reason }) =>
@@ -121,8 +122,11 @@ export function assembleTopology(
 function deriveSelectedStatus(
   deployment: DeploymentState,
   { report, hasZone, hasTenant }: SelectedResults,
+  wholeReport: DoctorReport,
 ): DeploymentStatus {
-  const status = deriveStatus(deployment, report);
+  const own = deriveStatus(deployment, report);
+  const status =
+    report === wholeReport ? own : keepUnknownTenants(own, deriveStatus(deployment, wholeReport));
   const isNarrowed = getTenantSelection(deployment) !== null;
   const transits = isNarrowed ? selectTransitStatuses(deployment, status.transits) : status.transits;
   return {

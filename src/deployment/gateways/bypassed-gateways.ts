@@ -2,10 +2,12 @@
 
 import { listBypassedGateways, resolvePortGateways } from "#core/model/gateways/gateways";
 import type { ZoneView } from "#core/model/index";
-import { groupByKeys, memoizeByIdentity } from "#core/model/index";
+import { groupByKeys, joinKey, memoizeByIdentity } from "#core/model/index";
+import { selectDistinct } from "#core/util/group-by";
 import type { ZoneComponent } from "../liveness/zone-components.ts";
 import { listInterconnectionPorts } from "../ports/resolved-ports.ts";
-import type { DeploymentDumps, DeploymentState } from "../state/deployment-state.ts";
+import type { DeploymentDumps } from "../state/deployment-state.ts";
+import { DeploymentState } from "../state/deployment-state.ts";
 
 /** Groups the transit ports of a zone by the names of the gateways that they bypass. */
 export function groupPortsByBypassedGateway(view: ZoneView) {
@@ -36,6 +38,16 @@ export function findDownGateway(
   chassis: string,
 ): ZoneComponent | undefined {
   return listDownGateways(deployment).find((down) => down.zone === zone && down.chassis === chassis);
+}
+
+/** Returns a selection of routing domains with the gateways that `evidence`, which has other domains, shows to be down. */
+export function inheritDownGateways(selection: DeploymentState, evidence: DeploymentState): DeploymentState {
+  if (selection.scope === null) return selection;
+  const all = [evidence, selection].flatMap((state) => listDownGateways(state.withOptionalIc()));
+  const downGateways = selectDistinct(all, ({ zone, chassis }) => joinKey(zone, chassis ?? ""));
+  return all.length === 0
+    ? selection
+    : new DeploymentState({ ...selection.dumps, downGateways }, selection.rows);
 }
 
 /** Returns the dumps for a derived state that omits or moves ports, so that its own rows do not show which gateways are down. */

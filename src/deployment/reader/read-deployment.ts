@@ -9,6 +9,7 @@ import type { DeploymentEndpoints } from "#core/connection/endpoints";
 import type { DatabaseName, Schemas } from "#core/model/index";
 import { SCHEMAS } from "#core/model/index";
 import { ProblemError } from "#core/util/problem";
+import { inheritDownGateways } from "../gateways/bypassed-gateways.ts";
 import { markIgnoredZones } from "../scope/ignored-zones.ts";
 import { buildScopedState, collectRows } from "../scope/select-domains.ts";
 import type { DumpFailure, DumpResult } from "../state/database-dump.ts";
@@ -106,7 +107,7 @@ export function selectStoredRows(
     if (error !== null && !need.fallsBack) throw error;
     if (error !== null)
       return selectStoredRows(source, { ...need, ...needInterconnection(need.domains) }, whole);
-    deployment = buildScopedState(whole, need.domains, rows);
+    deployment = inheritDownGateways(buildScopedState(whole, need.domains, rows), whole);
   }
   const wider = need.widen?.(deployment);
   if (!wider) return deployment;

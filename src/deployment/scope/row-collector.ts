@@ -179,7 +179,12 @@ export class RowCollector {
   }
 
   get #isComplete(): boolean {
-    return this.listDatabases().every(({ source }) => source.missing.length === 0);
+    return this.listIncomplete().length === 0;
+  }
+
+  /** Lists the databases that lack some rows. */
+  listIncomplete() {
+    return this.listDatabases().filter(({ source }) => source.missing.length > 0);
   }
 
   /** Lists all databases. `zone` is an index into `zones`, or null for an IC database. */

@@ -10,13 +10,15 @@
 
 import type { Change } from "ovsdb-client-ts";
 import type { ProblemError } from "#core/util/problem";
+import { inheritDownGateways } from "../gateways/bypassed-gateways.ts";
 import type { DatabaseId } from "../state/database-id.ts";
 import type { DomainSelector } from "../state/deployment-scope.ts";
 import { uniteSelectors } from "../state/deployment-scope.ts";
 import type { AnyRowSource, DeploymentState } from "../state/deployment-state.ts";
 import { findRows, getTable } from "../state/deployment-state.ts";
 import { ReadSet } from "../state/read-set.ts";
-import type { RowCollector } from "./row-collector.ts";
+import { selectBypassEvidence } from "./bypass-evidence.ts";
+import { RowCollector } from "./row-collector.ts";
 import type { PartialRows, TrackedRowChange } from "./scoped-database.ts";
 import { isDomainTable } from "./scoped-database.ts";
 import { buildScopedState, collectRows, restrictToDomains, selectAttached } from "./select-domains.ts";
@@ -89,16 +91,23 @@ export class ScopeTracker {
   #searchAll(deployment: DeploymentState, selector: DomainSelector): SearchResult {
     this.reset();
     const reads = new ReadSet();
-    const { rows, missing, error } = collectRows(
-      deployment,
-      uniteSelectors(selector, { rows: [...this.#attached.values()] }),
-      {
-        rows: this.#followsChanges ? reads.track(deployment.rows) : deployment.rows,
-        findFetched: this.#findFetched,
-      },
-    );
+    const partial = {
+      rows: this.#followsChanges ? reads.track(deployment.rows) : deployment.rows,
+      findFetched: this.#findFetched,
+    };
+    const seeds = uniteSelectors(selector, { rows: [...this.#attached.values()] });
+    const { rows, error } = collectRows(deployment, seeds, partial);
+    // A selection that follows changes serves a write command or `watch`, which judge only its own ports.
+    const evidence = this.#followsChanges || selector.isInterconnection ? {} : selectBypassEvidence(rows);
+    const others = evidence.rows?.length ? RowCollector.search(deployment, evidence, partial) : undefined;
+    const [missing = []] = [rows, others]
+      .map((own) => own?.listIncomplete() ?? [])
+      .filter(({ length }) => length > 0);
     if (missing.length > 0) return { missing };
-    const state = buildScopedState(deployment, selector, rows, { shared: deployment.rows });
+    const selected = buildScopedState(deployment, selector, rows, { shared: deployment.rows });
+    const state = others
+      ? inheritDownGateways(selected, buildScopedState(deployment, evidence, others))
+      : selected;
     for (const [key, { zone, table, uuid }] of this.#attached) {
       const nb = state.loadedZones.get(zone)?.rows.nb;
       if (nb !== undefined && getTable(nb as AnyRowSource, table).get(uuid) === undefined)

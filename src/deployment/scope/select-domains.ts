@@ -15,6 +15,7 @@ import { findRoutingDomain, hasTransit, listRoutingDomains } from "../domains/ro
 import { findSharedTransit } from "../domains/shared-transits.ts";
 import { uniteTenants } from "../domains/tenant-domains.ts";
 import { findTenant } from "../domains/tenants.ts";
+import { inheritDownGateways } from "../gateways/bypassed-gateways.ts";
 import { findTenantNameTransit, listNamedMembers, listTenantNames } from "../names/tenant-names.ts";
 import { expandTransitName, isRouterName } from "../names/transit-names.ts";
 import type { DomainSelector } from "../state/deployment-scope.ts";
@@ -54,10 +55,13 @@ export function selectDomains(deployment: DeploymentState, selector: DomainSelec
   requireArguments(arguments, { deployment: DEPLOYMENT, selector: is.required(DOMAIN_SELECTOR) });
   const { rows, error } = collectRows(deployment, selector);
   if (error !== null) throw error;
-  return markIgnoredZones(buildScopedState(deployment, selector, rows));
+  return markIgnoredZones(inheritDownGateways(buildScopedState(deployment, selector, rows), deployment));
 }
 
-/** Like `selectDomains`, but unknown names select nothing, the limits are not checked, and no zone becomes ignored. */
+/**
+ * Like `selectDomains`, but unknown names select nothing, the limits are not checked, and no zone becomes ignored. Only
+ * the selected ports show which gateways are down, so that a simulation can move them.
+ */
 export function restrictToDomains(deployment: DeploymentState, selector: DomainSelector): DeploymentState {
   return buildScopedState(deployment, selector, RowCollector.search(deployment, selector));
 }
@@ -129,7 +133,8 @@ export function selectDomainsInBoth(pair: DeploymentPair, selector: DomainSelect
       buildScopedState(deployment, selector, RowCollector.search(deployment, members));
     const [before, now] = [select(pair.before), select(pair.now)];
     const { switches, routers } = listMembers([before, now]);
-    if (switches.length + routers.length === known) return { before, now };
+    if (switches.length + routers.length === known)
+      return { before: inheritDownGateways(before, pair.before), now: inheritDownGateways(now, pair.now) };
     known = switches.length + routers.length;
     const rows = [before, now].flatMap((state) => selectCompared(state).rows ?? []);
     members = { switches: [...(selector.switches ?? []), ...switches], routers, rows };
@@ -154,9 +159,8 @@ function listMembers(states: readonly DeploymentState[]) {
 /** Returns the rows of the domains, the databases that lack some of them, and any reason why they cannot be selected. */
 export function collectRows(deployment: DeploymentState, selector: DomainSelector, partial?: PartialRows) {
   const rows = RowCollector.search(deployment, selector, partial);
-  const findMissing = () => rows.listDatabases().filter(({ source }) => source.missing.length > 0);
-  const errors = findMissing().length > 0 ? [] : listSelectionErrors(deployment, selector, rows);
-  return { rows, missing: findMissing(), error: errors.find((error) => error !== null) ?? null };
+  const errors = rows.listIncomplete().length > 0 ? [] : listSelectionErrors(deployment, selector, rows);
+  return { rows, missing: rows.listIncomplete(), error: errors.find((error) => error !== null) ?? null };
 }
 
 /**

@@ -40,7 +40,7 @@ export interface DeploymentDumps {
   readonly scope?: DeploymentScope;
   /** @internal Set if only the interconnection was read: the number of other switches and routers in each of `zones`. */
   readonly omittedDatapaths?: readonly number[] | undefined;
-  /** @internal Set by `keepDownGateways`. */
+  /** @internal Set by `keepDownGateways` and `inheritDownGateways`. */
   readonly downGateways?: readonly ZoneComponent[];
   /** @internal Replaces the faults that the records in the rows show. See `listObservedFaults`. */
   readonly observedFaults?: readonly ObservedFault[] | undefined;

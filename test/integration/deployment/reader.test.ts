@@ -4,6 +4,7 @@ import { beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { startProxy } from "#client/test/fixtures/proxy";
 import { ConnectionPool } from "#core/connection/connection-pool";
 import { nb } from "#core/schema/nb";
+import { listDownGateways } from "#deployment/gateways/bypassed-gateways";
 import { EVERYTHING, LiveDeployment, needInterconnection, readDeployment } from "#deployment/reader/index";
 import { ScopeTracker } from "#deployment/scope/scope-tracker";
 import type { DeploymentState } from "#deployment/state/deployment-state";
@@ -174,6 +175,22 @@ describe.sequential("3 tenants and 5,250 ports on provider networks", () => {
         transaction.update("Logical_Switch", _uuid, { ports: [...ports, port] });
     });
     expect(listNames(await session.refresh(), "Logical_Switch_Port")).toContain("own-vm");
+  });
+
+  test("a read of one tenant finds the gateway that the port of another tenant bypasses", async () => {
+    const sandbox = await getSandbox();
+    const chassis = [
+      "chassis-add spare geneve 192.0.2.99",
+      "set Chassis spare other_config:is-interconn=true",
+    ];
+    await sandbox.run("ovn-sbctl", joinCtlCommands(...chassis), "az1");
+    const read = () =>
+      readDeployment({ endpoints: getEndpoints(sandbox), timeout }, { domains: { switches: ["ts-t1"] } });
+    expect(listDownGateways(await read())).toEqual([]);
+    await nbctl("lrp-set-gateway-chassis lrp-vpc-t2-ts-t2 spare 100");
+    const deployment = await read();
+    expect(listDownGateways(deployment)).toMatchObject([{ zone: "az1", chassis: "spare" }]);
+    expect(listNames(deployment, "Logical_Router")).toEqual(["vpc-t1"]);
   });
 
   test("an NB that is down does not delay a read, and has the new rows when it is back", async () => {

@@ -7,6 +7,7 @@ import type { DeploymentDiagnosis } from "#analysis/status/diagnose-deployment";
 import { toDiagnosis } from "#analysis/status/diagnose-deployment";
 import type { StatusReport } from "#analysis/status/health";
 import { deriveStatus, selectShownStatus } from "#analysis/status/status";
+import { keepUnknownTenants } from "#analysis/status/tenant-states";
 import { requireKnownNames } from "#core/util/known-names";
 import type { Severity } from "#core/util/severity";
 import { listUnreadableMessages, selectZoneDumps } from "../databases/unreadable-zones.ts";
@@ -50,7 +51,10 @@ function selectZones(
   const findings = report.findings.filter(({ zone, suspectZones, paths }) =>
     [...(suspectZones ?? [zone]), ...(paths?.zones ?? [])].some(isShown),
   );
-  const { transits, detachedRouters } = deriveStatus(deployment, { ...report, findings });
+  const { transits, detachedRouters } = keepUnknownTenants(
+    deriveStatus(deployment, { ...report, findings }),
+    all,
+  );
   const ignored = names
     .filter((zone) => deployment.zones.get(zone)?.kind === "ignored")
     .map((zone) => ({ zone, reason: "the zone was not read", failed: true, checks: report.checks }));
