@@ -12,6 +12,7 @@ import {
   hasBehavior,
   versionHasBehavior,
 } from "#core/model/releases/releases";
+import { findPolicySkip } from "#core/model/routing/policies";
 import { isPortInEveryZone } from "#core/model/transit/transit-ports";
 import type { Route } from "#core/schema/ic-sb";
 import { LEARN_LB_OPTION, VXLAN_MODE_KEY } from "#core/schema/keys/index";
@@ -27,7 +28,8 @@ import { lacksRouterId } from "#deployment/state/controller-release";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
 import { isLoaded } from "#deployment/state/deployment-state";
 import { removeSwitchKeyFix } from "../fixes/automatic-fixes.ts";
-import { convertSchemaFixes, setOptionFix, uniqueNameOrUuid } from "../fixes/fixes.ts";
+import { convertSchemaFixes, setOptionFix, showRowFix, uniqueNameOrUuid } from "../fixes/fixes.ts";
+import { describePolicyFix, listSkippedPolicies } from "../routing/skipped-policies.ts";
 import type { CompatibilityContext, CompatibilityRule, Incompatibility } from "./incompatibility.ts";
 import type { ZoneRelease } from "./release-mix.ts";
 import { listLearnedSources } from "./release-mix.ts";
@@ -246,6 +248,28 @@ const checkNewVxlanModeKey: CompatibilityRule = (zone, release, { listWrites }) 
   };
 };
 
+/** Reports the policies that a planned upgrade disables. `policy-skipped` covers the installed release. */
+const checkSkippedPolicies: CompatibilityRule = (zone, { version, installed }) => {
+  if (!isLoaded(zone) || version === null || installed === undefined) return null;
+  const { name, view } = zone;
+  const lost = [...view.nb.Logical_Router].flatMap((router) =>
+    listSkippedPolicies(view, router, version)
+      .filter(({ rule }) => findPolicySkip(view, router, rule) === null)
+      .map((skipped) => ({ ...skipped, router })),
+  );
+  const [first] = lost;
+  if (first === undefined) return null;
+  const { rule, skip, router } = first;
+  const more =
+    lost.length > 1 ? `, and ${formatCountedNoun(lost.length - 1, "more policy", "more policies")}` : "";
+  return {
+    harm: "expected",
+    text: `ovn-northd ${version} in zone ${name} skips policy ${rule.priority} of router ${router.name} (${rule.match}, ${rule.action}), because ${skip.text}${more}`,
+    hint: `${describePolicyFix(rule, skip)} before ovn-northd is upgraded (see IC0663)`,
+    fix: lost.map((skipped) => showRowFix(name, skipped.rule.row)),
+  };
+};
+
 const COMPATIBILITY_TABLE: Readonly<Record<string, CompatibilityRule>> = {
   "router-id": checkRouterIds,
   "ic-sb-schema": checkIcSbSchema,
@@ -253,6 +277,7 @@ const COMPATIBILITY_TABLE: Readonly<Record<string, CompatibilityRule>> = {
   "remote-router-ports": checkRemoteRouterPorts,
   "load-balancer-routes": checkLoadBalancerRoutes,
   "sequence-numbers": checkSequenceNumbers,
+  "skipped-policies": checkSkippedPolicies,
   "vxlan-mode-key": checkVxlanModeKey,
   "new-vxlan-mode-key": checkNewVxlanModeKey,
 };

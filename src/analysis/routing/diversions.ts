@@ -3,7 +3,8 @@
 import { isGatewayRouter } from "#core/model/gateways/chassis";
 import type { RowRef, ZoneView } from "#core/model/index";
 import { isLearnedRoute, listRouterPorts, listStaticRoutes, normalizeRouteName } from "#core/model/index";
-import { findAdjacentRouterPort, listPolicyNexthops } from "#core/model/routing/next-hops";
+import { findAdjacentRouterPort } from "#core/model/routing/next-hops";
+import { findRedirectPort, listPolicyNexthops } from "#core/model/routing/policies";
 import { matchesSource } from "#core/model/tables/enumerations";
 import { isOnTransitSwitch } from "#core/model/transit/transit-ports";
 import type { Address, Prefix } from "#core/net/prefix";
@@ -94,7 +95,10 @@ export function describeDiversion(
     policy === null
       ? `src-ip route ${normalizeRouteName(row.name)}`
       : `policy ${policy.priority} (${policy.match})`;
-  const verb = nexthops.length === 0 && policy?.verdict !== "unknown" ? "drop" : "divert";
+  const verb =
+    nexthops.length === 0 && policy?.verdict !== "unknown" && policy?.verdict !== "redirect"
+      ? "drop"
+      : "divert";
   const via = nexthops.length === 0 ? "" : ` via ${nexthops.join(", ")}`;
   const action = effect === "uncertain" ? `may ${verb}` : `${verb}s`;
   return `${cause} ${action} traffic from ${formatAddress(source)} to ${destination}${via}`;
@@ -215,6 +219,8 @@ function findRelevantBlocker(
   if (blocker === null) return null;
   const { rule } = blocker;
   if (rule.parsed.error !== null || (rule.verdict === "drop" && rule !== matched)) return null;
+  if (rule.verdict === "redirect" && isOnTransitSwitch(view, findRedirectPort(view, router, rule) ?? null))
+    return null;
   const choices = rule.verdict === "reroute" ? resolveRerouteNexthops(view, router, rule) : null;
   return choices?.every(({ port }) => isOnTransitSwitch(view, port)) === true ? null : blocker;
 }

@@ -11,7 +11,7 @@ import { listCandidateRules } from "./rule-index.ts";
 import { omitAddressOperands } from "./traffic-sources.ts";
 
 /** What a rule does to the packets that it matches. `unknown` stands for every action that is not simulated. */
-export type RuleVerdict = "allow" | "pass" | "drop" | "reroute" | "unknown";
+export type RuleVerdict = "allow" | "pass" | "drop" | "reroute" | "redirect" | "unknown";
 
 export interface MatchRule {
   readonly match: string;
@@ -98,8 +98,8 @@ export function evaluateMatchRules<R extends MatchRule>(
     else if (truth === true && matched === null) matched = rule;
     else uncertain.push(rule);
   }
-  // A reroute is uncertain if an allow rule may take precedence over it.
-  if (matched?.verdict === "reroute" && uncertain.some(isAllowRule))
+  // A change of the route is uncertain if an allow rule may take precedence over it.
+  if ((matched?.verdict === "reroute" || matched?.verdict === "redirect") && uncertain.some(isAllowRule))
     return { matched, uncertain, blocker: { rule: matched, certain: false, undecided: uncertain } };
   if (matched?.verdict === "unknown")
     return { matched, uncertain, blocker: findPossibleBlocker([...uncertain, matched]) };

@@ -2,7 +2,15 @@
 
 import type { RowRef, ZoneView } from "#core/model/index";
 import { listRouterPorts, memoizeByIdentity, memoizePerPass } from "#core/model/index";
-import { listPolicyHops, listPolicyNexthops, selectUsablePort } from "#core/model/routing/next-hops";
+import { hasBehavior } from "#core/model/releases/releases";
+import { selectUsablePort } from "#core/model/routing/next-hops";
+import {
+  findPolicySkip,
+  findRedirectPort,
+  hasForeignOutputPort,
+  listPolicyHops,
+  listPolicyNexthops,
+} from "#core/model/routing/policies";
 import { getPolicyVerdict, usesPolicyNexthops } from "#core/model/routing/policy-actions";
 import { listUnknownColumns } from "#core/model/tables/unknown-columns";
 import { isSameAddress, parseNexthop } from "#core/net/prefix";
@@ -17,7 +25,7 @@ import type { LogicalPorts, TracePacket } from "./packet.ts";
 import { buildMatchContext } from "./packet.ts";
 import type { ForwardingChoice } from "./route-lookup.ts";
 import { lookupRoutes } from "./route-lookup.ts";
-import { markUninstalled } from "./uninstalled-rules.ts";
+import { makeUncertain, markUninstalled } from "./uninstalled-rules.ts";
 
 /** A router policy in the form that `evaluateMatchRules` accepts. */
 export type PolicyRule = LogicalRouterPolicy & MatchRule & { readonly row: RowRef };
@@ -76,7 +84,7 @@ export function evaluatePolicies(
   routes: readonly ForwardingChoice[],
 ): PolicyDecision {
   const context = buildPolicyContext(view, input, routes);
-  const { matched, blocker } = evaluateMatchRules(listPolicies(view, router), context);
+  const { matched, blocker } = evaluateMatchRules(selectPolicies(view, router, routes), context);
   return { matched, blocker, choices: listPolicyChoices(view, router, matched, routes) };
 }
 
@@ -87,8 +95,10 @@ export function listPolicyChoices(
   policy: LogicalRouterPolicy | null,
   routes: readonly ForwardingChoice[],
 ): readonly ForwardingChoice[] {
-  const rerouted =
-    policy !== null && usesPolicyNexthops(policy) ? resolveRerouteNexthops(view, router, policy) : [];
+  if (policy === null) return routes;
+  const port = findRedirectPort(view, router, policy);
+  if (port !== undefined) return routes.map(({ nexthop }) => ({ port, nexthop, route: null }));
+  const rerouted = resolveRerouteNexthops(view, router, policy);
   return rerouted.length > 0 ? rerouted : routes;
 }
 
@@ -116,7 +126,8 @@ function buildPolicyContext(
 
 /** Checks whether a policy sets `pkt.mark` on the packets that it forwards. */
 export function setsPacketMark(policy: LogicalRouterPolicy): boolean {
-  return getPolicyVerdict(policy) !== "drop" && Number(PACKET_MARK_OPTION.get(policy)) > 0;
+  const verdict = getPolicyVerdict(policy);
+  return verdict !== "drop" && verdict !== "redirect" && Number(PACKET_MARK_OPTION.get(policy)) > 0;
 }
 
 /** Finds a policy that may mark any packet with the ingress port, address family and next hop of the given packet. */
@@ -144,13 +155,51 @@ const listMarkingPolicies = memoizePerPass((view: ZoneView, router: LogicalRoute
   listPolicies(view, router).filter(setsPacketMark),
 );
 
-/** Lists a router's policies, except those in a chain. A chain applies only after a jump. */
+/** Lists the policies that ovn-northd installs on a router, except those in a chain. A chain applies only after a jump. */
 export const listPolicies = memoizePerPass((view: ZoneView, router: LogicalRouter) =>
   sortRules(
     view.nb.Logical_Router_Policy.follow(router.policies)
-      .filter(({ chain }) => (chain ?? "") === "")
-      .map((policy) => markUninstalled(view, toPolicyRule(policy))),
+      .filter((policy) => (policy.chain ?? "") === "" && findPolicySkip(view, router, policy) === null)
+      .map((policy) => markUninstalled(view, markUnpredictable(view, router, toPolicyRule(policy)))),
   ),
+);
+
+/** Makes a policy unknown or uncertain if the zone's release installs it without a defined effect. */
+function markUnpredictable(view: ZoneView, router: LogicalRouter, rule: PolicyRule): PolicyRule {
+  const isUnknown =
+    (rule.verdict === "redirect" && !hasBehavior(view, "redirect-policies")) ||
+    (rule.verdict === "reroute" && hasForeignOutputPort(router, rule));
+  if (isUnknown) return { ...rule, verdict: "unknown" };
+  return Number(rule.priority) === 0 && !isDefaultPolicy(rule) ? makeUncertain(rule) : rule;
+}
+
+/** Checks whether a policy only repeats the flow with priority 0, which allows the packets that match no policy. */
+export function isDefaultPolicy(policy: LogicalRouterPolicy): boolean {
+  return Number(policy.priority) === 0 && getPolicyVerdict(policy) === "allow" && !setsPacketMark(policy);
+}
+
+/** Like `listPolicies`, for the packets with one result of the route lookup. The list is the same in each call. */
+export function selectPolicies(
+  view: ZoneView,
+  router: LogicalRouter,
+  routes: readonly ForwardingChoice[],
+): readonly PolicyRule[] {
+  const [first] = routes;
+  if (first === undefined) return listPolicies(view, router);
+  return listPoliciesAfterRoute(view, routes.length > 1 ? "ecmp" : first.nexthop.family, router);
+}
+
+const listPoliciesAfterRoute = memoizePerPass(
+  (view: ZoneView, route: 4 | 6 | "ecmp", router: LogicalRouter): readonly PolicyRule[] => {
+    const all = listPolicies(view, router);
+    if (!all.some(({ verdict }) => verdict === "redirect")) return all;
+    return all.flatMap((rule) => {
+      if (rule.verdict !== "redirect") return rule;
+      // A redirected packet keeps the ECMP group of its route, which the next stage takes for the group of a policy.
+      if (route === "ecmp") return { ...rule, verdict: "unknown" };
+      return findPolicySkip(view, router, rule, { family: route }) === null ? rule : [];
+    });
+  },
 );
 
 export const toPolicyRule = memoizeByIdentity((policy: LogicalRouterPolicy): PolicyRule => {
@@ -171,7 +220,7 @@ export const toPolicyRule = memoizeByIdentity((policy: LogicalRouterPolicy): Pol
   };
 });
 
-/** Lists the policy next hops that have an output port. ovn-northd ignores a policy that has no such next hop. */
+/** Lists the next hops of a reroute policy that have an output port. */
 export function resolveRerouteNexthops(
   view: ZoneView,
   router: LogicalRouter,

@@ -3,7 +3,6 @@
 import type { ZoneView } from "#core/model/index";
 import { listOwnStaticRoutes, memoizePerPass } from "#core/model/index";
 import { findOutputPort } from "#core/model/routing/next-hops";
-import { usesPolicyNexthops } from "#core/model/routing/policy-actions";
 import { isOnTransitSwitch } from "#core/model/transit/transit-ports";
 import type { LogicalRouter } from "#core/schema/nb";
 import { resolveRerouteNexthops } from "./router-decision.ts";
@@ -23,6 +22,6 @@ export function usesStaticRouting(view: ZoneView, router: LogicalRouter): boolea
 
 function hasTransitReroutePolicy(view: ZoneView, router: LogicalRouter): boolean {
   return view.nb.Logical_Router_Policy.follow(router.policies)
-    .flatMap((policy) => (usesPolicyNexthops(policy) ? resolveRerouteNexthops(view, router, policy) : []))
+    .flatMap((policy) => resolveRerouteNexthops(view, router, policy))
     .some(({ port }) => isOnTransitSwitch(view, port));
 }

@@ -10,8 +10,8 @@ import {
   memoizePerPass,
   networkKey,
 } from "#core/model/index";
-import { listPolicyHops, resolveRouteNexthop, selectOutputPort } from "#core/model/routing/next-hops";
-import { usesPolicyNexthops } from "#core/model/routing/policy-actions";
+import { resolveRouteNexthop, selectOutputPort } from "#core/model/routing/next-hops";
+import { listPolicyHops } from "#core/model/routing/policies";
 import { matchesDestination } from "#core/model/tables/enumerations";
 import { findOwnedBinding } from "#core/model/transit/transit-ports";
 import { hostKey, hostKeys } from "#core/net/port-addresses";
@@ -102,7 +102,7 @@ function listPolicyRoutes(view: ZoneView, { policies }: LogicalRouter) {
   return policies.flatMap((uuid) => {
     const row = view.nb.Logical_Router_Policy.get(uuid);
     const prefix = row && findPolicyDestination(row);
-    if (row === undefined || !usesPolicyNexthops(row) || prefix === undefined) return [];
+    if (row === undefined || prefix === undefined) return [];
     return listPolicyHops(view, row).map((hop) => ({ ...hop, ip_prefix: prefix, policy: null }));
   });
 }

@@ -10,8 +10,7 @@ import {
   listReservations,
   listTransitSwitchPorts,
 } from "#core/model/index";
-import { listPolicyHops } from "#core/model/routing/next-hops";
-import { usesPolicyNexthops } from "#core/model/routing/policy-actions";
+import { listPolicyHops } from "#core/model/routing/policies";
 import { hostKey, hostKeys } from "#core/net/port-addresses";
 import type { Address, Prefix } from "#core/net/prefix";
 import { clearHostBits, formatAddress, formatPrefix, parseNexthop } from "#core/net/prefix";
@@ -266,13 +265,11 @@ function listRouterSettings(
     ...listOwnStaticRoutes(view, router).map(
       ({ ip_prefix, nexthop }) => [`the next hop of static route ${ip_prefix}`, nexthop] as const,
     ),
-    ...view.nb.Logical_Router_Policy.follow(router.policies)
-      .filter(usesPolicyNexthops)
-      .flatMap((policy) =>
-        listPolicyHops(view, policy).map(
-          ({ nexthop }) => [`the next hop of policy "${policy.match}"`, nexthop] as const,
-        ),
+    ...view.nb.Logical_Router_Policy.follow(router.policies).flatMap((policy) =>
+      listPolicyHops(view, policy).map(
+        ({ nexthop }) => [`the next hop of policy "${policy.match}"`, nexthop] as const,
       ),
+    ),
     ...view.nb.NAT.follow(router.nat).map(
       ({ type, logical_ip, external_ip }) => [`the ${type} rule for ${logical_ip}`, external_ip] as const,
     ),

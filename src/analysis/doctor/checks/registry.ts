@@ -85,6 +85,7 @@ export { nexthopUnreachable } from "./routes/nexthop-unreachable.ts";
 export { oneWayPath } from "./routes/one-way-path.ts";
 export { originUnknown } from "./routes/origin-unknown.ts";
 export { pathLost } from "./routes/path-lost.ts";
+export { policySkipped } from "./routes/policy-skipped.ts";
 export { portGroupChanged } from "./routes/port-group-changed.ts";
 export { prefixOverlaps } from "./routes/prefix-overlaps.ts";
 export { requiredPathMissing } from "./routes/required-path-missing.ts";

@@ -4,7 +4,8 @@
  */
 
 import { joinKey, listOwnStaticRoutes, listRouterPorts } from "#core/model/index";
-import { listPolicyHops, selectOutputPort } from "#core/model/routing/next-hops";
+import { selectOutputPort } from "#core/model/routing/next-hops";
+import { listPolicyHops, listRedirectPorts } from "#core/model/routing/policies";
 import { TRANSIT_ROUTER_OPTION } from "#core/schema/keys/index";
 import { groupByKeys, groupLinked } from "#core/util/group-by";
 import { findPortByAddress } from "#deployment/domains/peer-networks";
@@ -112,7 +113,9 @@ function listNexthopLinks(
 ): TenantPort[][] {
   const policies = view.nb.Logical_Router_Policy.follow(router.policies);
   const rerouted = policies.flatMap((policy) => listPolicyHops(view, policy));
-  return [...listOwnStaticRoutes(view, router), ...rerouted]
+  // A redirected packet can have any next hop.
+  const redirected = listRedirectPorts(view, router).map(({ name }) => ({ nexthop: "", output_port: name }));
+  return [...listOwnStaticRoutes(view, router), ...rerouted, ...redirected]
     .filter((route) => selectOutputPort(listRouterPorts(view, router), route) === port.routerPort)
     .map(({ nexthop }) => {
       const name = findPortByAddress(deployment, port.transit, nexthop, undefined)?.logical_port;

@@ -16,7 +16,8 @@ import {
   memoizeByIdentity,
   memoizePerPass,
 } from "#core/model/index";
-import { findAttachedSwitch, hasReroutePolicy, isExternalPort } from "#core/model/routing/next-hops";
+import { findAttachedSwitch, isExternalPort } from "#core/model/routing/next-hops";
+import { hasReroutePolicy } from "#core/model/routing/policies";
 import { matchesDestination, matchesSource } from "#core/model/tables/enumerations";
 import { hasVmPort } from "#core/model/workloads/switch-ports";
 import { parseNexthop, parseRoutePrefix, prefixesOverlap } from "#core/net/prefix";

@@ -10,7 +10,7 @@ import {
   listRouterPorts,
   memoizeByIdentity,
 } from "#core/model/index";
-import { hasReroutePolicy } from "#core/model/routing/next-hops";
+import { hasReroutePolicy } from "#core/model/routing/policies";
 import { matchesDestination } from "#core/model/tables/enumerations";
 import type { Address, Prefix } from "#core/net/prefix";
 import { formatAddress, parseRoutePrefix, prefixContains } from "#core/net/prefix";

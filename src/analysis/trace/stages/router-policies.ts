@@ -7,15 +7,15 @@ import {
   evaluatePolicies,
   findMarkingPolicy,
   getPolicyPorts,
-  listPolicies,
   listPolicyChoices,
   resolveRerouteNexthops,
+  selectPolicies,
   setsPacketMark,
 } from "#analysis/routing/router-decision";
 import { describeUninstalled, makeUncertain } from "#analysis/routing/uninstalled-rules";
 import type { ZoneView } from "#core/model/index";
 import { memoizePerPass } from "#core/model/index";
-import { listPolicyNexthops } from "#core/model/routing/next-hops";
+import { listPolicyNexthops } from "#core/model/routing/policies";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import { decide } from "#core/util/enumeration";
 import { groupByKeys } from "#core/util/group-by";
@@ -37,12 +37,13 @@ export function applyPolicies(
   port: LogicalRouterPort | null,
   legs: readonly ForwardingChoice[],
 ): PolicyBranch[] {
-  if (router.policies.length === 0) return [{ trace, legs }];
+  // A discard route drops the packet before any policy applies.
+  if (router.policies.length === 0 || legs.every((leg) => leg.port === null)) return [{ trace, legs }];
   if (trace.packet.header !== undefined) return applyPossiblePolicies(trace, router, port, legs);
   const { view } = trace.zone;
   recordLookup(trace, {
     kind: "rules",
-    rules: listPolicies(view, router),
+    rules: selectPolicies(view, router, legs),
     ports: getPolicyPorts(port, legs),
   });
   const { matched, blocker, choices } = evaluatePolicies(
@@ -66,7 +67,7 @@ function applyPossiblePolicies(
   const { view } = trace.zone;
   const { matched, uncertain } = lookupRules(
     trace,
-    listUsablePolicies(view, router),
+    listUsablePolicies(view, router, selectPolicies(view, router, legs)),
     getPolicyPorts(port, legs),
   );
   const possible = [matched, ...uncertain];
@@ -84,16 +85,15 @@ function applyPossiblePolicies(
   });
 }
 
-/** ovn-northd can ignore a reroute policy that has an unusable next hop, so that a lower policy applies. */
-const listUsablePolicies = memoizePerPass((view: ZoneView, router: LogicalRouter) =>
-  listPolicies(view, router).map((rule) => {
-    if (rule.verdict !== "reroute") return rule;
-    const usable = resolveRerouteNexthops(view, router, rule);
-    const families = new Set(usable.map(({ nexthop }) => nexthop.family));
-    return families.size === 1 && usable.length === listPolicyNexthops(rule).length
-      ? rule
-      : makeUncertain(rule);
-  }),
+/** Some releases ignore a reroute policy if only one of its next hops is unusable, so that a lower policy applies. */
+const listUsablePolicies = memoizePerPass(
+  (view: ZoneView, router: LogicalRouter, rules: readonly PolicyRule[]) =>
+    rules.map((rule) =>
+      rule.verdict === "reroute" &&
+      resolveRerouteNexthops(view, router, rule).length < listPolicyNexthops(rule).length
+        ? makeUncertain(rule)
+        : rule,
+    ),
 );
 
 function applyPolicy(
@@ -128,7 +128,8 @@ function reportPolicy(
   const verb = decide(rule.action, {
     allow: "allowed",
     drop: "dropped",
-    reroute: "rerouted",
+    reroute: rule.verdict === "reroute" ? "rerouted" : null,
+    redirect: rule.verdict === "redirect" ? "redirected" : null,
     jump: "sent to another chain",
     redirect: null,
     unknown: null,

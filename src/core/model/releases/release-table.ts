@@ -83,6 +83,18 @@ export const NORTHD_BEHAVIORS = {
     since: ["27.03.0"],
     source: "ovn-nb(5), Logical_Router_Policy; packets on 26.09.90",
   },
+  /** A `reroute` policy that sets the deprecated column `nexthop` is skipped, even if it also has `nexthops`. */
+  "skips-reroute-with-nexthop": { since: ["26.03.0"], source: "packets on 25.03.0, 26.03.1 and 26.09.90" },
+  /** A policy with another action is also skipped if it sets the column `nexthop`. */
+  "skips-any-policy-with-nexthop": {
+    since: ["26.03.0"],
+    until: ["27.03.0"],
+    source: "packets on 26.03.1 and 26.09.90",
+  },
+  /** A policy with priority 0 is skipped. In earlier releases, it ties with the flow that allows all packets. */
+  "skips-policy-priority-zero": { since: ["27.03.0"], source: "packets on 26.09.90" },
+  /** A route or policy whose `output_port` is on another router is skipped. Earlier releases install it. */
+  "output-port-on-own-router": { since: ["27.03.0"], source: "packets on 26.03.1 and 26.09.90" },
   /** Learned routes of origin `connected` do not form an ECMP group. */
   "no-ecmp-for-connected-origin": { since: ["25.03.0"], source: "lr_in_ip_routing in 24.03.9 to 26.09.0" },
   /** A static route can have a next hop of the other address family. */

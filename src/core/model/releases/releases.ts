@@ -39,7 +39,12 @@ const BEHAVIORS: Readonly<Record<Behavior, ReleaseRange>> = {
  * @example if (!hasBehavior(view, "override-connected")) return [];
  */
 export const hasBehavior = memoizePerPass((view: ZoneView, behavior: NorthdBehavior): boolean =>
-  versionHasBehavior(getNorthdVersion(view) ?? `${detectNorthdRelease(view).release}.0`, behavior),
+  versionHasBehavior(inferNorthdVersion(view), behavior),
+);
+
+/** Returns the version of a zone's ovn-northd, or else the first version of the release that has its NB schema. */
+export const inferNorthdVersion = memoizePerPass(
+  (view: ZoneView): string => getNorthdVersion(view) ?? `${detectNorthdRelease(view).release}.0`,
 );
 
 /** Checks whether OVN's programs of a version, such as `24.03.8`, have a behavior. */

@@ -15,7 +15,6 @@ import { TRANSIT_ROUTER_OPTION } from "../../schema/keys/index.ts";
 import type {
   BFD,
   LogicalRouter,
-  LogicalRouterPolicy,
   LogicalRouterPort,
   LogicalRouterStaticRoute,
   LogicalSwitch,
@@ -41,7 +40,6 @@ import {
 } from "../workloads/switch-ports.ts";
 import type { ZoneView } from "../zone/zone-view.ts";
 import { defineIndexes } from "../zone/zone-view.ts";
-import { mayOverrideRoutes } from "./policy-actions.ts";
 
 /**
  * The place to which a router sends a packet. `transit` is the name of the transit switch or transit router, and
@@ -90,23 +88,6 @@ const getIndexes = defineIndexes(({ icSb }) => ({
 export const getPortNetworks = memoizeByIdentity(({ networks }: LogicalRouterPort) =>
   networks.flatMap((text) => parsePrefix(text) ?? []),
 );
-
-/** Returns a policy's next hops. `nexthops` takes precedence over the deprecated `nexthop` (ovn-nb(5)). */
-export function listPolicyNexthops({ nexthop, nexthops }: LogicalRouterPolicy): readonly string[] {
-  return nexthops.length > 0 || nexthop === null ? nexthops : [nexthop];
-}
-
-/** Checks whether a policy can override a router's routes. */
-export function hasReroutePolicy(view: ZoneView, router: LogicalRouter): boolean {
-  return view.nb.Logical_Router_Policy.follow(router.policies).some(mayOverrideRoutes);
-}
-
-/** Lists a policy's next hops as those of routes. ovn-northd ignores an ECMP policy that has an `output_port`. */
-export function listPolicyHops({ nb }: ZoneView, policy: LogicalRouterPolicy): NexthopColumns[] {
-  const port = nb.Logical_Router_Port.follow(policy.output_port)?.name ?? null;
-  const hops = listPolicyNexthops(policy).map((nexthop) => ({ nexthop, output_port: port }));
-  return port !== null && hops.length > 1 ? [] : hops;
-}
 
 /**
  * Finds a static route's output port. Returns undefined if ovn-northd ignores the route: no port matches, the

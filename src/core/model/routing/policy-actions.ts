@@ -11,8 +11,8 @@ export function getPolicyVerdict({ action }: Policy) {
     allow: "allow",
     drop: "drop",
     reroute: "reroute",
+    redirect: "redirect",
     jump: "unknown",
-    redirect: "unknown",
     unknown: "unknown",
   });
 }
@@ -23,8 +23,8 @@ export function usesPolicyNexthops({ action }: Policy): boolean {
     allow: false,
     drop: false,
     reroute: true,
-    jump: false,
     redirect: false,
+    jump: false,
     unknown: false,
   });
 }
@@ -35,8 +35,8 @@ export function mayOverrideRoutes({ action }: Policy): boolean {
     allow: false,
     drop: false,
     reroute: true,
-    jump: false,
     redirect: true,
+    jump: false,
     unknown: true,
   });
 }

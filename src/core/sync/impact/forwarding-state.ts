@@ -12,11 +12,10 @@ import {
   findAttachedSwitch,
   findConfiguredPort,
   findTransitRouterOfLink,
-  listPolicyHops,
   resolveNexthop,
   selectOutputPort,
 } from "#core/model/routing/next-hops";
-import { usesPolicyNexthops } from "#core/model/routing/policy-actions";
+import { listPolicyHops } from "#core/model/routing/policies";
 import { findTransitSwitchOfRouterPort } from "#core/model/transit/transit-ports";
 import { hostKeys } from "#core/net/port-addresses";
 import { parseNexthop } from "#core/net/prefix";
@@ -182,7 +181,6 @@ function addRouter(zone: string, view: ZoneView, router: LogicalRouter, add: Add
     );
   }
   for (const policy of view.nb.Logical_Router_Policy.follow(router.policies)) {
-    if (!usesPolicyNexthops(policy)) continue;
     for (const hop of listPolicyHops(view, policy)) {
       const path = findPath(hop);
       if (path === null) continue;

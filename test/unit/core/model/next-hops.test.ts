@@ -8,12 +8,11 @@ import {
   findStaticNeighbor,
   formatRouteTarget,
   hasAdjacentPort,
-  hasReroutePolicy,
   isExternalPort,
   isOnRouterLink,
-  listPolicyHops,
   resolveRouteNexthop,
 } from "#core/model/routing/next-hops";
+import { hasReroutePolicy, listPolicyHops } from "#core/model/routing/policies";
 import { findRouterLinkFault } from "#core/model/routing/router-link-faults";
 import { findPeerSwitchPort, receivesRouterMac } from "#core/model/workloads/switch-ports";
 import { parseAddress } from "#core/net/prefix";

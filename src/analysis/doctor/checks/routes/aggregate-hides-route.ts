@@ -134,7 +134,7 @@ function isLearnedAggregate(domain: DomainRows, { route }: ForwardingChoice): bo
  */
 function findDiscardedPolicyTraffic({ view, port, aggregate }: ActiveAggregate, routed: readonly Prefix[]) {
   for (const { verdict, match, priority } of listPolicies(view, port.router)) {
-    if (verdict !== "reroute") continue;
+    if (verdict !== "reroute" && verdict !== "redirect") continue;
     const destinations = listAddressComparisons(view, match, "dst")
       .flatMap(({ isEquality, prefixes }) => (isEquality ? prefixes : []))
       .filter((prefix) => prefix.length > 0 && prefixesOverlap(prefix, aggregate));

@@ -14,7 +14,8 @@ import {
   resolveTransitPort,
   routerRef,
 } from "#core/model/index";
-import { getPortNetworks, listPolicyHops, selectOutputPort } from "#core/model/routing/next-hops";
+import { getPortNetworks, selectOutputPort } from "#core/model/routing/next-hops";
+import { listPolicyHops, listRedirectPorts } from "#core/model/routing/policies";
 import { translatesOnlySource, translatesSource } from "#core/model/tables/enumerations";
 import type { Address } from "#core/net/prefix";
 import { formatAddress, parseAddress } from "#core/net/prefix";
@@ -117,7 +118,7 @@ function mayRouteToTransit({ view, router, routerPort }: Peer, destination: Addr
   const isRerouted = view.nb.Logical_Router_Policy.follow(router.policies)
     .flatMap((policy) => listPolicyHops(view, policy))
     .some((hop) => selectOutputPort([routerPort], hop) !== undefined);
-  if (isRerouted) return true;
+  if (isRerouted || listRedirectPorts(view, router).includes(routerPort)) return true;
   return listRouterPorts(view, router).some((inport) => {
     const source = getPortNetworks(inport).find(({ family }) => family === destination.family) ?? destination;
     const packet = { source, destination, service: null, isReply: true };
