@@ -1,7 +1,9 @@
 // Derives a verdict, and the next things to check, from the measurements.
 
 import type { TunnelCause } from "#core/model/gateways/tunnel-record";
+import { NORTHD_LIMITATIONS } from "#core/model/releases/release-table";
 import { addressKey } from "#core/model/tables/keys";
+import { formatAddress } from "#core/net/prefix";
 import { shellQuote } from "#core/util/printable";
 import { suggestCommand } from "#core/util/suggested-commands";
 import { canCarryDatapathKey, getTunnelOverhead } from "#deployment/gateways/tunnels";
@@ -9,6 +11,7 @@ import type { TunnelHostState } from "./host-state.ts";
 import type { LocalGateway, TunnelPort } from "./local-gateway.ts";
 import type { MtuMeasurement, PingMeasurement } from "./measure.ts";
 import { MAX_TESTED_MTU } from "./path-mtu.ts";
+import type { PingTarget } from "./targets.ts";
 
 const STANDARD_UNDERLAY_MTU = 1500;
 
@@ -109,6 +112,7 @@ export function diagnosePing(measurement: PingMeasurement, context: PingContext)
     return diagnosis(
       "failed",
       `the tunnel works, but ${local} drops the replies before they reach the router`,
+      ...listPointToPointHints(target, "local"),
       `check that ${target.local.routerPort.logical_port} is enabled, and that no ACL on ${target.local.transitSwitch} drops ICMP`,
       suggestDoctor(),
     );
@@ -165,10 +169,11 @@ function explainNoReply({ target }: PingMeasurement, tunnel: TunnelPort, context
         `the tunnel key of ${transitSwitch} (${switchKey}) is too large for VXLAN; use Geneve on both gateways`,
       ],
     };
+  const subnetHints = listPointToPointHints(target, "remote");
   if (measurements.some((other) => other.tunnel === tunnel && (other.received ?? 0) > 0))
     return {
       cause: "no-reply",
-      hints: [`the tunnel works for other addresses; ${filters}`, suggestDoctor()],
+      hints: [...subnetHints, `the tunnel works for other addresses; ${filters}`, suggestDoctor()],
     };
   // The address can be missing for a valid reason, such as NAT in the underlay, so the other hints still apply.
   const addressHints = listEncapIps(tunnel)
@@ -183,6 +188,17 @@ function explainNoReply({ target }: PingMeasurement, tunnel: TunnelPort, context
       cause: route?.cause ?? addressCause ?? "no-ipsec-association",
       hints: [...addressHints, ...hostHints],
     };
+  // The missing reply is no evidence against the underlay. The requests of the other gateway are not dropped.
+  if (subnetHints.length > 0)
+    return {
+      cause: addressCause ?? "no-reply",
+      hints: [
+        ...addressHints,
+        ...subnetHints,
+        `to test the tunnel, run \`ovn-icctl gateway ping\` on ${tunnel.chassis}`,
+        filters,
+      ],
+    };
   // This host shows no fault, which leaves the underlay and the remote zone.
   const hints = [
     ...addressHints,
@@ -192,6 +208,16 @@ function explainNoReply({ target }: PingMeasurement, tunnel: TunnelPort, context
     `${suggestDoctor()} to check that both zones use the same tunnel keys, MAC addresses and IPsec setting`,
   ];
   return { cause: addressCause ?? "no-reply", hints };
+}
+
+/** Names a /31 whose lower end may drop the packets of the other end. The gateway cannot read the releases. */
+function listPointToPointHints({ addresses }: PingTarget, dropper: "local" | "remote"): string[] {
+  if (addresses?.lowerEnd !== dropper) return [];
+  const upper = formatAddress((dropper === "local" ? addresses.destination : addresses.source).address);
+  const fixed = NORTHD_LIMITATIONS["drops-upper-address-of-31"].until.join(", ");
+  return [
+    `the ${dropper} router may drop packets from ${upper}, because an old ovn-northd takes the upper address of a /31 for a broadcast address (fixed in ${fixed}); use a /30, or upgrade OVN`,
+  ];
 }
 
 function explainRoute(

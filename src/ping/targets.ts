@@ -4,6 +4,8 @@ import type { MonitoredSchema, OvsdbClient, Replica } from "ovsdb-client-ts";
 import type { Schemas } from "#core/model/index";
 import type { EchoEndpoint } from "#core/net/echo-request";
 import { pairEchoEndpoints } from "#core/net/echo-request";
+import { findUpperPeer } from "#core/net/point-to-point";
+import type { Address, Prefix } from "#core/net/prefix";
 import { DATAPATH_TRANSIT_SWITCH_KEY, DISTRIBUTED_PORT_OPTION, PEER_OPTION } from "#core/schema/keys/index";
 import type { PortBinding } from "#core/schema/sb";
 import { groupByKeys } from "#core/util/group-by";
@@ -41,6 +43,8 @@ export interface PingTarget {
     readonly source: EchoEndpoint;
     readonly destination: EchoEndpoint;
     readonly remoteKey: number;
+    /** The end that has the lower address, if the subnet is a /31. */
+    readonly lowerEnd?: "local" | "remote";
   } | null;
 }
 
@@ -164,6 +168,7 @@ export function findPingTargets(
       const pairs = pairEchoEndpoints(local.routerPort.mac, remote.mac).map((pair) => ({
         ...pair,
         remoteKey: Number(remote.tunnel_key),
+        ...locateLowerEnd(pair.source.address, pair.destination.address),
       }));
       return (pairs.length > 0 ? pairs : [null]).map((addresses) => ({
         local,
@@ -186,6 +191,11 @@ export function findPingTargets(
       }));
     return [...present, ...missing];
   });
+}
+
+function locateLowerEnd(source: Prefix, destination: Address) {
+  if (findUpperPeer(source) !== undefined) return { lowerEnd: "local" } as const;
+  return findUpperPeer({ ...destination, length: source.length }) && ({ lowerEnd: "remote" } as const);
 }
 
 /** Returns the other zones that have no target, such as a zone that is attached only to a transit router. */

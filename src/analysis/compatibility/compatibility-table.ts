@@ -10,6 +10,7 @@ import {
   detectSchemaRelease,
   findNextChange,
   hasBehavior,
+  inferNorthdVersion,
   versionHasBehavior,
 } from "#core/model/releases/releases";
 import { findPolicySkip } from "#core/model/routing/policies";
@@ -205,13 +206,15 @@ export function findUnneededVxlanKeys(zone: string, { nb, vxlanMode }: ZoneView)
 
 /** Describes the effect of `VXLAN_MODE_KEY` after an upgrade. Returns null if the zone is small or already upgraded. */
 export function describeFutureKeyLimit(zone: string, view: ZoneView): { text: string; hint: string } | null {
-  if (hasBehavior(view, "vxlan-key-limits-datapaths")) return null;
+  const behavior = "vxlan-key-limits-datapaths";
+  if (hasBehavior(view, behavior) || findNextChange(inferNorthdVersion(view), behavior) === undefined)
+    return null;
   const used = countLocalDatapaths(view);
   if (!isNearVxlanKeyLimit(view)) return null;
   return {
     text:
       `zone ${zone} (ovn-northd ${detectNorthdRelease(view).release}) has ${used} switches and routers, but ovn-northd 25.03 ` +
-      `or later allows only ${MAX_VXLAN_DATAPATH_KEYS} if a switch has other_config:${VXLAN_MODE_KEY.name}`,
+      `to 26.09 allows only ${MAX_VXLAN_DATAPATH_KEYS} if a switch has other_config:${VXLAN_MODE_KEY.name}`,
     hint: "remove the key before ovn-northd is upgraded",
   };
 }
@@ -233,6 +236,8 @@ const checkNewVxlanModeKey: CompatibilityRule = (zone, release, { listWrites }) 
   if (!isLoaded(zone)) return null;
   const { view } = zone;
   if (view.vxlanMode || release.runsOwnController || !release.has("vxlan-mode")) return null;
+  if (release.version !== null && !versionHasBehavior(release.version, "vxlan-key-limits-datapaths"))
+    return null;
   const used = countLocalDatapaths(view);
   if (used <= MAX_VXLAN_DATAPATH_KEYS) return null;
   const addsSwitch = listWrites?.(zone, "nb").some(

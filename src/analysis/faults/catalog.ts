@@ -120,6 +120,13 @@ export const FAULT_CATALOG: Readonly<Record<FaultKind, CatalogEntry>> = {
     text: "A router port has a multicast MAC address, and OVN drops the packets from such an address.",
     fix: null,
   },
+  "broadcast-source": {
+    verdict: "broken",
+    subject: "by-row",
+    code: "IC0650",
+    text: "A router has the lower address of a /31, and its OVN release drops the packets from the upper address.",
+    fix: null,
+  },
   "port-not-bound": {
     verdict: "broken",
     subject: "by-row",

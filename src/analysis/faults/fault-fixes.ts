@@ -236,7 +236,7 @@ export function withdrawUplinkFixes(zone: LoadedZone, { uuid }: RowRef): Fix[] {
 /** Removes the option that stops the routers of a load balancer from translating its replies. */
 export function removeForcedSnatFixes(zone: LoadedZone, { uuid }: RowRef): Fix[] {
   return [...zone.view.nb.Logical_Router]
-    .filter(skipsLoadBalancerReplies)
+    .filter((router) => skipsLoadBalancerReplies(zone.view, router))
     .filter((router) => listLoadBalancers(zone.view, router).some(({ _uuid }) => _uuid === uuid))
     .map((router) => removeOptionFix(zone, routerRef(router), FORCED_SNAT_OPTION.name));
 }

@@ -14,8 +14,10 @@ import {
   networkKey,
   routerPortRef,
 } from "#core/model/index";
+import { hasBehavior } from "#core/model/releases/releases";
 import type { FaultZone } from "#core/model/routing/router-link-faults";
 import { hostKey } from "#core/net/port-addresses";
+import { parsePortMapping } from "#core/net/port-mappings";
 import { isDefaultRoute, parsePrefix, parseRoutePrefix, prefixContains } from "#core/net/prefix";
 import {
   ADVERTISE_DEFAULT_OPTION,
@@ -466,16 +468,16 @@ export function changeNexthopFix(zone: string, route: string): Fix {
  * backend to the monitor's logical port.
  */
 export function buildBackendZoneWrites(
-  { nb }: ZoneView,
+  view: ZoneView,
   { ip, logical_port: logicalPort }: ServiceMonitor,
   zone: string,
 ): NbWrite[] {
-  return [...nb.Load_Balancer].flatMap(({ _uuid, ip_port_mappings: mappings }) =>
+  return [...view.nb.Load_Balancer].flatMap(({ _uuid, ip_port_mappings: mappings }) =>
     [...mappings].flatMap(([backend, value]) => {
-      // The value is PORT:SOURCE:ZONE. IPv6 addresses are in brackets (ovn-nb(5), ip_port_mappings).
-      const [, port, source] = /^([^:]+):(\[.*\]|[^:]+)/.exec(value) ?? [];
-      if (port !== logicalPort || hostKey(backend.replace(/[[\]]/g, "")) !== hostKey(ip)) return [];
-      return setKey("Load_Balancer", _uuid, "ip_port_mappings", backend, `${port}:${source}:${zone}`);
+      const mapping = parsePortMapping(value, hasBehavior(view, "health-check-port"));
+      if (mapping?.logicalPort !== logicalPort || hostKey(backend.replace(/[[\]]/g, "")) !== hostKey(ip))
+        return [];
+      return setKey("Load_Balancer", _uuid, "ip_port_mappings", backend, `${mapping.withoutZone}:${zone}`);
     }),
   );
 }

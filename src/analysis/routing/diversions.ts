@@ -190,7 +190,7 @@ function evaluateFlow(
     blocker === null ? followChoices(view, router, choices) : blocker.certain ? "lost" : "uncertain";
   if (outcome === "transit") return null;
   const route = choices[0]?.route ?? null;
-  const policy = blocker?.rule ?? (route === null ? matched : null);
+  const policy = blocker?.rule ?? (route === null || matched?.verdict === "redirect" ? matched : null);
   if (policy === null) {
     if (!matchesSource(view.nb.Logical_Router_Static_Route.get(route?.row.uuid)?.policy)) return null;
     const nexthops = choices.flatMap(({ port, nexthop }) => (port === null ? [] : [formatAddress(nexthop)]));

@@ -97,7 +97,7 @@ export function listPolicyChoices(
 ): readonly ForwardingChoice[] {
   if (policy === null) return routes;
   const port = findRedirectPort(view, router, policy);
-  if (port !== undefined) return routes.map(({ nexthop }) => ({ port, nexthop, route: null }));
+  if (port !== undefined) return routes.map((choice) => ({ ...choice, port }));
   const rerouted = resolveRerouteNexthops(view, router, policy);
   return rerouted.length > 0 ? rerouted : routes;
 }

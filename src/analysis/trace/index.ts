@@ -64,8 +64,9 @@ export {
 
 // The lookups of a trace, and the tables in which the stages make them.
 
+export { listUnprobedBackends } from "./stages/health-checks.ts";
 export { classifyHostPorts } from "./stages/host-ports.ts";
-export { affectsBackendTraffic, indexLoadBalancers, listUnprobedBackends } from "./stages/load-balancers.ts";
+export { affectsBackendTraffic, indexLoadBalancers } from "./stages/load-balancers.ts";
 export type { NatRule } from "./stages/nat-rules.ts";
 export { listNatRules } from "./stages/nat-rules.ts";
 export { listQosMarks } from "./stages/qos-marks.ts";

@@ -1,4 +1,5 @@
 /** Finds the requests that reach a router which they are not meant to reach, and the rule that lets them in. */
+
 import type { RowRef, ZoneView } from "#core/model/index";
 import { routerPortRef } from "#core/model/index";
 import { isOnTransitSwitch } from "#core/model/transit/transit-ports";
@@ -11,6 +12,7 @@ import { findTenant } from "#deployment/domains/tenants";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { showRowFix } from "../fixes/fixes.ts";
 import type { RouterStep } from "./stages/missed-routes.ts";
+import { findOverridingPolicy } from "./stages/router-policies.ts";
 import type { TraceStep } from "./state/steps.ts";
 import type { PacketPath } from "./trace.ts";
 
@@ -43,14 +45,20 @@ export function findLeak(deployment: DeploymentState, paths: readonly PacketPath
       const view = deployment.loadedZones.get(step.zone)?.view;
       if (step.kind !== "router" || view === undefined) return [];
       const port = view.nbIndexes.routerPortByName.get(step.port);
-      return port !== undefined && isOnTransitSwitch(view, port) ? { step, view, port } : [];
+      return port !== undefined && isOnTransitSwitch(view, port)
+        ? { step, view, port, isByPolicy: findOverridingPolicy(view, steps, step) !== undefined }
+        : [];
     });
     // The request can first cross a private switch of its own tenant.
     const own = findTenant(deployment, toMember(first));
     const exit = crossings.findLast(({ step }) => findTenant(deployment, toMember(step)) === own);
     if (exit === undefined) continue;
     const { zone } = exit.step;
-    const { row, text } = describeAdmission(exit.view, exit.step, exit.port);
+    const { row, text } = describeAdmission(
+      exit.view,
+      exit.isByPolicy ? { ...exit.step, route: null } : exit.step,
+      exit.port,
+    );
     const [from, to] = [first, last].map((step) => `${step.zone}/${step.row.name}`);
     return {
       zone,

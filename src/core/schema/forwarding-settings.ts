@@ -37,7 +37,7 @@ export const COLUMN_CLASSES: Readonly<Record<string, SettingClasses>> = {
     modelled: "name vips protocol options health_check ip_port_mappings",
     irrelevant: "selection_fields external_ids",
   },
-  "nb.Load_Balancer_Health_Check": { modelled: "vip", irrelevant: "options external_ids" },
+  "nb.Load_Balancer_Health_Check": { modelled: "vip options", irrelevant: "external_ids" },
   "nb.Load_Balancer_Group": { modelled: "name load_balancer" },
   "nb.ACL": {
     modelled: "name priority direction match action tier options",
@@ -131,6 +131,10 @@ export const OPTION_CLASSES: Readonly<Record<string, SettingClasses>> = {
     irrelevant: "reject event address-family affinity_timeout ct_flush ic-* dynamic-routing-advertise",
     unsupported:
       "skip_snat hairpin_snat_ip neighbor_responder template use_stateless_nat distributed add_route",
+  },
+  Load_Balancer_Health_Check: {
+    modelled: "fail_open",
+    irrelevant: "interval timeout success_count failure_count",
   },
   ACL: { modelled: "apply-after-lb", irrelevant: "persist-established log-related" },
   Logical_Router: {

@@ -146,6 +146,7 @@ export const nb = {
     Load_Balancer_Health_Check: {
       columns: {
         vip: { type: "string" },
+        options: { type: { key: "string", value: "string", min: 0, max: "unlimited" } },
       },
     },
     ACL: {

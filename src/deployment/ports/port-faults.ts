@@ -3,6 +3,7 @@
 import { describeUnusableChassis, findRequestedChassis } from "#core/model/gateways/chassis";
 import type { RowRef, ZoneView } from "#core/model/index";
 import { findTransitSwitchOfPort, routerPortRef, routerRef, switchPortRef } from "#core/model/index";
+import { hasLimitation } from "#core/model/releases/releases";
 import type { FaultZone, PortFault } from "#core/model/routing/router-link-faults";
 import {
   describeSwitchPort,
@@ -141,6 +142,9 @@ function describeUnusableLink(view: ZoneView, port: LogicalSwitchPort): string |
   const problem = describeUnusableChassis(view, chassis);
   if (problem !== null) return `${chassis} ${problem}`;
   const ls = findPortSwitch(view, port);
-  const hasNoFlows = ls !== undefined && findDatapathLocality(view, ls, chassis) === "elsewhere";
+  const hasNoFlows =
+    ls !== undefined &&
+    findDatapathLocality(view, ls, chassis) === "elsewhere" &&
+    hasLimitation(view, "pinned-port-needs-local-datapath");
   return hasNoFlows ? describeMissingDatapath(chassis, ls.name) : null;
 }

@@ -4,11 +4,10 @@ import type { TraceService } from "#analysis/routing/packet";
 import { getIpProtocol, IP_PROTOCOLS } from "#analysis/routing/packet";
 import { groupEqualRows } from "#analysis/routing/row-copies";
 import type { RowRef, ZoneView } from "#core/model/index";
-import { listLoadBalancerUuids, loadBalancerRef, memoizeByIdentity, memoizePerPass } from "#core/model/index";
+import { listLoadBalancerUuids, loadBalancerRef, memoizePerPass } from "#core/model/index";
 import { isOnPortNetwork } from "#core/model/routing/next-hops";
 import { getTracedProtocol } from "#core/model/tables/enumerations";
 import { findPeerRouterPort, findPortSwitch, listSwitchPorts } from "#core/model/workloads/switch-ports";
-import { hostKey } from "#core/net/port-addresses";
 import { formatAddress } from "#core/net/prefix";
 import { parseVip, parseVipPort, splitBackends } from "#core/net/vips";
 import { DISTRIBUTED_OPTION, STATELESS_NAT_OPTION } from "#core/schema/keys/index";
@@ -22,6 +21,7 @@ import { recordLookup } from "../state/lookups.ts";
 import type { TraceState } from "../state/trace-state.ts";
 import { addObstacle } from "../state/trace-state.ts";
 import { bypassTranslation, commitConnection } from "./connections.ts";
+import { findPassingBackends } from "./health-checks.ts";
 import { checkSettings, reportUnsupported } from "./unsupported-settings.ts";
 
 /** A load balancer with a VIP that matches a packet. */
@@ -199,9 +199,9 @@ export function selectBackends(
   const trace = isVipOnLink(before) ? checkSettings(checked, row, loadBalancer, "on-link-vip") : checked;
   const { packet } = trace;
   const { view } = trace.zone;
-  const isChecked = hasHealthCheck(view, loadBalancer, vip);
+  const passing = findPassingBackends(view, loadBalancer, vip);
   const states = backends.flatMap((backend) => {
-    const isOffline = isChecked && !isBackendOnline(view, loadBalancer, backend);
+    const isOffline = passing !== null && !passing.has(backend);
     if (isOffline && packet.header === undefined) return [];
     const destination = parseVip(backend);
     if (destination?.family !== packet.destination.family) return [];
@@ -214,9 +214,10 @@ export function selectBackends(
   });
   const untracked = bypassTranslation(trace, row);
   if (states.length > 0) return [...states, ...untracked];
-  const text = isChecked
-    ? `no backend of load balancer ${row.name} passes the health check for ${vip}`
-    : `load balancer ${row.name} has no backends for ${vip}`;
+  const text =
+    passing !== null
+      ? `no backend of load balancer ${row.name} passes the health check for ${vip}`
+      : `load balancer ${row.name} has no backends for ${vip}`;
   return [addObstacle(trace, { cause: "no-backend", text, row }), ...untracked];
 }
 
@@ -239,50 +240,3 @@ function isVipOnLink({ steps, packet: { destination }, zone: { view } }: TraceSt
 const listGatewayPorts = memoizePerPass((view: ZoneView, ls: LogicalSwitch) =>
   listSwitchPorts(view, ls).flatMap((port) => findPeerRouterPort(view, port) ?? []),
 );
-
-/** Whether a VIP has a health check. OVN does not support health checks for SCTP (ovn-nb(5)). */
-function hasHealthCheck(
-  { nb }: ZoneView,
-  { health_check: checks, protocol }: LoadBalancer,
-  vip: string,
-): boolean {
-  return (
-    getTracedProtocol(protocol) !== null &&
-    checks.some((uuid) => nb.Load_Balancer_Health_Check.get(uuid)?.vip === vip)
-  );
-}
-
-/**
- * Whether a VIP with a health check uses a backend. The status of its service monitor must be `online` or
- * empty (ovn-northd(8)). A backend without a valid entry in `ip_port_mappings` has no monitor, and is not used
- * (observed in 23.03.1 and 26.03.1).
- */
-function isBackendOnline(view: ZoneView, loadBalancer: LoadBalancer, backend: string): boolean {
-  return listMonitors(view, loadBalancer, backend).some(({ status }) => (status ?? "online") === "online");
-}
-
-/** Lists the backends that the health check of a VIP cannot probe, because they have no service monitor. */
-export function listUnprobedBackends(view: ZoneView, loadBalancer: LoadBalancer, vip: string): string[] {
-  if (!hasHealthCheck(view, loadBalancer, vip)) return [];
-  const backends = splitBackends(loadBalancer.vips.get(vip) ?? "");
-  return backends.filter((backend) => listMonitors(view, loadBalancer, backend).length === 0);
-}
-
-function listMonitors({ sb }: ZoneView, loadBalancer: LoadBalancer, backend: string) {
-  const address = parseVip(backend);
-  if (address === null) return [];
-  const ip = formatAddress(address);
-  const [logicalPort = ""] = getPortMappings(loadBalancer).get(ip)?.[0]?.[1].split(":") ?? [];
-  return sb.Service_Monitor.indexBy(
-    "logical port and endpoint",
-    (monitor) => `${monitor.logical_port} ${toIpKey(monitor.ip)} ${monitor.port}`,
-  )
-    .find(`${logicalPort} ${ip} ${parseVipPort(backend) ?? 0}`)
-    .filter(({ protocol }) => (protocol ?? "tcp") === (loadBalancer.protocol ?? "tcp"));
-}
-
-const getPortMappings = memoizeByIdentity(({ ip_port_mappings }: LoadBalancer) =>
-  groupByKeys(ip_port_mappings, ([ip]) => [toIpKey(ip)]),
-);
-
-const toIpKey = (text: string) => hostKey(text.replace(/^\[(.*)\]$/, "$1"));

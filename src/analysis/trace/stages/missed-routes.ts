@@ -44,6 +44,7 @@ import type { TraceEndpoint } from "../endpoints/endpoints.ts";
 import type { TraceObstacle, TraceStep } from "../state/steps.ts";
 import type { TraceState } from "../state/trace-state.ts";
 import { getPacketAtStep } from "./connections.ts";
+import { findOverridingPolicy } from "./router-policies.ts";
 
 export type RouterStep = Extract<TraceStep, { kind: "router" }>;
 
@@ -165,7 +166,7 @@ function findMissedRoute(
       : !isOnPhysicalNetwork(deployment, target, destination);
   const isExpected = !isForOtherTables(deployment, explanation, { view, router, table });
   const common = { zone, after: index + 1, certain, ...(isExpected && { explanation }) };
-  const policy = step.route === null ? steps[index - 1]?.row : undefined;
+  const policy = findOverridingPolicy(view, steps, step);
   const usesAggregate = route.kind === "learned" && route.network === explanation.aggregate?.prefix;
   // The best route can be a src-ip route, whose prefix length is unrelated to the destination.
   const covering = lookupCoveringRoutes(view, router, toHostPrefix(packet.destination), table)[0]?.route

@@ -4,7 +4,7 @@
  * comments use the stage names that `ovn-sbctl lflow-list` prints.
  */
 
-import { skipsLoadBalancerReplies } from "#analysis/routing/forced-snat";
+import { findForcedSource, skipsLoadBalancerReplies } from "#analysis/routing/forced-snat";
 import type { LogicalPorts } from "#analysis/routing/packet";
 import { isGatewayRouter } from "#core/model/gateways/chassis";
 import type { ZoneView } from "#core/model/index";
@@ -27,6 +27,7 @@ import {
   isTrackedReply,
   translatePacket,
 } from "./connections.ts";
+import { relyOnLimitation } from "./limitations.ts";
 import type { VipMatch } from "./load-balancers.ts";
 import {
   checkBackendTraffic,
@@ -59,7 +60,10 @@ export function translateOnIngress(
 ): TraceState[] {
   const { view } = before.zone;
   if (!canTranslate(router)) return [before];
-  const isSnatAddress = lookupNatRules(before, router, port, "external", "destination").some(hasStatefulSnat);
+  const forced = findForcedSourceAt(before, router, port);
+  const isSnatAddress =
+    lookupNatRules(before, router, port, "external", "destination").some(hasStatefulSnat) ||
+    (forced !== undefined && isSameAddress(forced, before.packet.destination));
   const snatKind = sharesConnectionTable(view, router) && !isHairpin ? "dnat" : "snat";
   const received = isSnatAddress
     ? applyConnection(checkTranslation(before, router), getConnectionTable(before, router._uuid, snatKind))
@@ -74,12 +78,7 @@ export function translateOnIngress(
   const candidates = lookupNatRules(restored, router, port, "external", "destination").filter(({ nat }) =>
     translatesDestination(nat.type),
   );
-  // ovn-trace(8) does not take the packet's chassis into account, so it would apply a load balancer that the
-  // real packet bypasses.
-  const unbalanced =
-    vip === null
-      ? restored
-      : updateTrace(checkTranslationRelease(restored, routerRef(router)), { openSegment: null });
+  const unbalanced = vip === null ? restored : skipLoadBalancer(restored, router, vip);
   const { trace, rule } = selectNatRule(unbalanced, candidates, "destination", { inport: port.name });
   if (rule === undefined) return [trace];
   const translation = { row: rule.row, packet: { ...trace.packet, destination: rule.logical } };
@@ -87,6 +86,17 @@ export function translateOnIngress(
   if (rule.isStateless) return [translatePacket(checked, translation)];
   const stateful = checkSettings(checked, rule.row, rule.nat, "stateful-dnat");
   return [commitConnection(stateful, table, translation), ...bypassTranslation(stateful, rule.row)];
+}
+
+function skipLoadBalancer(trace: TraceState, router: LogicalRouter, { row }: VipMatch): TraceState {
+  const checked = checkTranslationRelease(trace, routerRef(router));
+  // ovn-trace(8) does not take the packet's chassis into account, so it would apply a load balancer that the
+  // real packet bypasses.
+  return updateTrace(relyOnLimitation(checked, "load-balancer-only-on-gateway", row), { openSegment: null });
+}
+
+function findForcedSourceAt({ zone, packet }: TraceState, router: LogicalRouter, port: LogicalRouterPort) {
+  return hasGatewayChassis(port) ? findForcedSource(zone.view, router, packet.source.family) : undefined;
 }
 
 /** Checks whether the stages can have an effect. A gateway router tracks connections even without any rule. */
@@ -119,12 +129,18 @@ export function translateOnEgress(
   if (!canTranslate(router)) return before;
   const dnatTable = getConnectionTable(before, router._uuid, "dnat");
   const snatTable = getConnectionTable(before, router._uuid, "snat");
-  const isBalanced =
-    !before.packet.isReply && findConnection(before, dnatTable)?.row?.table === "Load_Balancer";
+  const dnatRow = before.packet.isReply ? undefined : findConnection(before, dnatTable)?.row;
+  const isBalanced = dnatRow?.table === "Load_Balancer";
   // A forced SNAT follows routing and policies, so it cannot change a drop in this router.
   const checked = isBalanced ? checkForcedSnat(before, router, "gateway-router-vip") : before;
   const redirected = checkStatelessExemption(checked, router, port);
   const restored = reverseDnat(checkBackendTraffic(redirected, router), router, from, port);
+  const forced = isBalanced ? findForcedSourceAt(restored, router, port) : undefined;
+  if (isBalanced && forced !== undefined)
+    return commitConnection(restored, snatTable, {
+      row: dnatRow,
+      packet: { ...restored.packet, source: forced },
+    });
   const candidates = lookupNatRules(restored, router, port, "logical", "source").filter(({ nat }) =>
     translatesSource(nat.type),
   );
@@ -190,7 +206,7 @@ function reverseDnat(
   if (isGatewayRouter(router)) return commitConnection(trace, table);
   const isBackend = isFromBackend(trace, router);
   const row = findConnection(trace, table)?.row;
-  if (row?.table === "Load_Balancer" && skipsLoadBalancerReplies(router)) return trace;
+  if (row?.table === "Load_Balancer" && skipsLoadBalancerReplies(zone.view, router)) return trace;
   // `SNAT_ZONE_OPTION` changes the conntrack zone in which the reply is looked up, so the lookup may miss the
   // load balancer's connection.
   if (row?.table === "Load_Balancer" && SNAT_ZONE_OPTION.has(router) && isOldRelease(zone.view)) {
@@ -203,8 +219,9 @@ function reverseDnat(
   );
   if (rules.some(({ isStateless }) => !isStateless))
     return applyConnection(row ? checkStatelessConflict(trace, rules) : trace, table);
-  if (!row || !isBackend || from === null || !hasGatewayChassis(from) || isOldRelease(zone.view))
-    return trace;
+  if (!row || !isBackend) return trace;
+  if (from === null || !hasGatewayChassis(from) || isOldRelease(zone.view))
+    return relyOnLimitation(trace, "load-balancer-reply-needs-gateway-port", row);
   const text = `load balancer ${row.name} may not translate a reply that enters through ${from.name}`;
   return applyConnection(requireBehavior(trace, "load-balancer-on-all-gateway-ports", row, text), table);
 }
@@ -250,6 +267,7 @@ function hostsLoadBalancers(trace: TraceState, router: LogicalRouter): boolean {
   const { view } = trace.zone;
   return (
     isGatewayRouter(router) ||
+    balancesOnEveryChassis(view, router) ||
     listLoadBalancerPorts(view, router).some(
       ({ name }) =>
         trace.chassis === null || isColocated(trace, "load-balancer", trace, locateGatewayPort(view, name)),
@@ -279,7 +297,17 @@ export const listLoadBalancerPorts = memoizePerPass(
 );
 
 function servesLoadBalancers(view: ZoneView, router: LogicalRouter, port: LogicalRouterPort): boolean {
-  return listLoadBalancerPorts(view, router).some(({ _uuid }) => _uuid === port._uuid);
+  return (
+    balancesOnEveryChassis(view, router) ||
+    listLoadBalancerPorts(view, router).some(({ _uuid }) => _uuid === port._uuid)
+  );
+}
+
+/** Checks whether a router without a gateway port applies its load balancers wherever a packet enters it. */
+function balancesOnEveryChassis(view: ZoneView, router: LogicalRouter): boolean {
+  return (
+    !hasBehavior(view, "load-balancer-needs-gateway-port") && listLoadBalancerPorts(view, router).length === 0
+  );
 }
 
 /** Whether SNAT normally stores its connections in the router's DNAT table. */

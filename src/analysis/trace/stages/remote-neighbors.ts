@@ -16,6 +16,7 @@ import { findView } from "#deployment/state/deployment-state";
 import { recordLookup } from "../state/lookups.ts";
 import type { TraceState } from "../state/trace-state.ts";
 import { addObstacle } from "../state/trace-state.ts";
+import { relyOnLimitation } from "./limitations.ts";
 
 /**
  * Reports a next hop whose ARP or neighbor discovery reply stays in the zone `owner`. A zone passes such replies on
@@ -52,10 +53,11 @@ export function checkRemoteNeighbor(
   if (!isResolved.includes(false)) return trace;
   const certain = ownerView !== undefined && !isResolved.includes(true) && !hasStaleChassis(ownerView, copy);
   const subject = isAnyHost ? "hosts" : formatAddress(nexthop);
-  return addObstacle(trace, {
+  const row = routerPortRef(ownerView?.nbIndexes.routerPortByName.get(port.name) ?? port);
+  return addObstacle(relyOnLimitation(trace, "neighbor-replies-need-remote-port", row, owner), {
     cause: "neighbor-reply-lost",
     zone: owner.name,
-    row: routerPortRef(ownerView?.nbIndexes.routerPortByName.get(port.name) ?? port),
+    row,
     certain,
     text:
       `the ${nexthop.family === 4 ? "ARP" : "neighbor discovery"} replies of ${subject} behind port ${port.name} ${certain ? "do" : "may"} not reach zone ${zone}, ` +

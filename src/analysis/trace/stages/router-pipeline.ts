@@ -49,9 +49,11 @@ import {
 } from "../state/trace-state.ts";
 import { checkAddedRoutes } from "./added-routes.ts";
 import { bypassTranslation, findTranslatingRow } from "./connections.ts";
+import { relyOnLimitation } from "./limitations.ts";
 import { findMatchingVip, lacksBackend } from "./load-balancers.ts";
 import { explainMissingRoute, findAddressee, findIgnoredRoute, isForOtherTables } from "./missed-routes.ts";
 import { hasNatAddress, listLoadBalancerPorts, translateOnEgress, translateOnIngress } from "./nat.ts";
+import { checkUpperSource } from "./point-to-point.ts";
 import { applyPolicies } from "./router-policies.ts";
 import {
   checkEnumerations,
@@ -81,7 +83,11 @@ export function traverseRouter(
     : locateGatewayPort(view, port.name);
   const here = chassis === null ? entered : moveToChassis(entered, chassis, undefined, trace.zone, binding);
   const hasOwnSource = !isHairpin && isRouterAddress(view, router, here.packet.source);
-  const checked = hasOwnSource ? reportOwnSource(here, router) : here;
+  const checked = hasOwnSource
+    ? reportOwnSource(here, router)
+    : isHairpin
+      ? here
+      : checkUpperSource(here, router);
   // A packet that returns to the router is followed further, because a loop can be the cause.
   if (hasOwnSource && !hasVisited(here, router)) return endTrace(checked);
   // When a router is pinged at its own address, it replies without first applying NAT to the ICMP echo
@@ -425,7 +431,12 @@ function isDestinationTranslated(before: TraceState, { packet }: TraceState): bo
  */
 function reportTranslationToRouter(trace: TraceState, router: LogicalRouter): TraceState {
   const text = `router ${router.name} translates the request to its own address ${formatAddress(trace.packet.destination)}, and does not answer it`;
-  return addObstacle(trace, { cause: "no-service", text, row: trace.steps.at(-1)?.row ?? routerRef(router) });
+  const row = trace.steps.at(-1)?.row ?? routerRef(router);
+  return addObstacle(relyOnLimitation(trace, "no-answer-after-translation", row), {
+    cause: "no-service",
+    text,
+    row,
+  });
 }
 
 function reportOwnSource(trace: TraceState, router: LogicalRouter): TraceState {

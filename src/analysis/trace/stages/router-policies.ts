@@ -13,13 +13,15 @@ import {
   setsPacketMark,
 } from "#analysis/routing/router-decision";
 import { describeUninstalled, makeUncertain } from "#analysis/routing/uninstalled-rules";
-import type { ZoneView } from "#core/model/index";
+import type { RowRef, ZoneView } from "#core/model/index";
 import { memoizePerPass } from "#core/model/index";
 import { listPolicyNexthops } from "#core/model/routing/policies";
+import { mayOverrideRoutes } from "#core/model/routing/policy-actions";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import { decide } from "#core/util/enumeration";
 import { groupByKeys } from "#core/util/group-by";
 import { lookupRules, recordLookup } from "../state/lookups.ts";
+import type { TraceStep } from "../state/steps.ts";
 import type { TraceState } from "../state/trace-state.ts";
 import { addObstacle, addSteps, updateTrace } from "../state/trace-state.ts";
 import { reportUnsupported } from "./unsupported-settings.ts";
@@ -131,10 +133,20 @@ function reportPolicy(
     reroute: rule.verdict === "reroute" ? "rerouted" : null,
     redirect: rule.verdict === "redirect" ? "redirected" : null,
     jump: "sent to another chain",
-    redirect: null,
     unknown: null,
   });
   if (verb === null) return reportUnknownAction(trace, router, rule);
   const text = `${certain ? "" : "may be "}${verb} by a policy on router ${router.name}: ${rule.match}${describeUninstalled(blocker)}`;
   return addObstacle(trace, { cause: "policy", text, row: rule.row, certain });
+}
+
+/** Returns the policy that has changed the next hop or the output port of a router's step. */
+export function findOverridingPolicy(
+  view: ZoneView,
+  steps: readonly TraceStep[],
+  step: TraceStep,
+): RowRef | undefined {
+  const row = steps[steps.indexOf(step) - 1]?.row;
+  const policy = view.nb.Logical_Router_Policy.get(row?.uuid);
+  return policy !== undefined && mayOverrideRoutes(policy) ? row : undefined;
 }

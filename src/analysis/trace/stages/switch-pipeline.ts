@@ -55,6 +55,7 @@ import { evaluateAcls, isStateless, tracksConnections } from "./acls.ts";
 import { applyConnection, commitConnection, getConnectionTable, isTrackedReply } from "./connections.ts";
 import { findDifferingGateways } from "./differing-gateways.ts";
 import { selectHostPorts } from "./host-ports.ts";
+import { relyOnLimitation } from "./limitations.ts";
 import type { VipMatch } from "./load-balancers.ts";
 import {
   checkNeighborTemplates,
@@ -66,6 +67,7 @@ import {
 } from "./load-balancers.ts";
 import { checkArpAcls, checkDuplicateMac, checkMacBinding, needsArp } from "./mac-bindings.ts";
 import { applyQosMarks } from "./qos-marks.ts";
+import { findOverridingPolicy } from "./router-policies.ts";
 import {
   checkDatapathSettings,
   checkDiscoverySettings,
@@ -376,7 +378,7 @@ function checkGatewayAccess(
     `and switch ${ls.name} has no localnet port to reach that chassis from ${chassis.name}`;
   // ovn-trace(8) does not take the packet's chassis into account, so it would report the packet as delivered.
   return addObstacle(
-    updateTrace(trace, { openSegment: null }),
+    relyOnLimitation(updateTrace(trace, { openSegment: null }), "gateway-port-needs-localnet", switchRef(ls)),
     findDifferingGateways(zone.view, ls, [from, port]) ?? {
       cause: "no-localnet-port",
       text,
@@ -551,6 +553,8 @@ function findNexthopSubject(
   const sent = steps.findLast((step) => step.kind === "router");
   if (sent?.nexthop !== address || sent.zone !== zone.name) return { row: switchRef(ls) };
   const { route } = sent;
+  const policy = findOverridingPolicy(zone.view, steps, sent);
+  if (policy !== undefined) return { row: policy };
   if (route?.kind === "static") return { row: route.row, fix: changeNexthopFix(zone.name, route.row.uuid) };
   const port = zone.view.nbIndexes.routerPortByName.get(sent.port);
   if (route?.kind === "dynamic" && port !== undefined && isOnTransitSwitch(zone.view, port))
@@ -558,10 +562,8 @@ function findNexthopSubject(
   // Only `output_port` makes a learned route use a port that is not on the network of its next hop.
   const isOffLink = port !== undefined && !isOnPortNetwork(port, nexthop) && !isLinkLocalNexthop(nexthop);
   if (route?.kind === "dynamic" || (route?.kind === "learned" && isOffLink)) return { row: route.row };
-  const rule = steps.findLast((step) =>
-    route === null
-      ? step.kind === "policy"
-      : step.kind === "nat" && step.zone === zone.name && step.to === address,
+  const rule = steps.findLast(
+    (step) => step.kind === "nat" && step.zone === zone.name && step.to === address,
   );
   return { row: rule?.row ?? switchRef(ls) };
 }

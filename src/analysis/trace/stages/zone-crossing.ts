@@ -40,6 +40,7 @@ import {
   updateTrace,
 } from "../state/trace-state.ts";
 import { getPortMac } from "../state/zone-segments.ts";
+import { relyOnLimitation } from "./limitations.ts";
 import { checkRemoteNeighbor } from "./remote-neighbors.ts";
 
 /**
@@ -273,7 +274,8 @@ function checkReceiverFlows(
   if (locality === "local") return trace;
   const text = describeMissingDatapath(chassis.name, datapath.name);
   const certain = locality === "elsewhere";
-  return addObstacle(trace, { cause: "datapath-not-local", text, row, certain, zone: owner.name });
+  const limited = relyOnLimitation(trace, "pinned-port-needs-local-datapath", row, owner);
+  return addObstacle(limited, { cause: "datapath-not-local", text, row, certain, zone: owner.name });
 }
 
 /** @param owner the other zone; null if it was not read */

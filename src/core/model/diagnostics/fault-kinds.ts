@@ -79,6 +79,7 @@ export const FAULT_KINDS = {
   "router-mac-missing": { category: null, isolates: false, affectsSegment: true },
   "duplicate-mac": { category: "misdirection", isolates: false, affectsSegment: true },
   "multicast-mac": { category: null, isolates: false, affectsSegment: true },
+  "broadcast-source": { category: null, isolates: false, affectsSegment: true },
   "remote-port-missing": { category: null, isolates: false, affectsSegment: true },
   "northd-not-working": { category: null, isolates: false, affectsSegment: true },
   "gateway-not-working": { category: null, isolates: false, affectsSegment: true },

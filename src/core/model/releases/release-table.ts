@@ -93,14 +93,22 @@ export const NORTHD_BEHAVIORS = {
   },
   /** A policy with priority 0 is skipped. In earlier releases, it ties with the flow that allows all packets. */
   "skips-policy-priority-zero": { since: ["27.03.0"], source: "packets on 26.09.90" },
-  /** A route or policy whose `output_port` is on another router is skipped. Earlier releases install it. */
+  /** A policy whose `output_port` is on another router is skipped. Earlier releases install it. */
   "output-port-on-own-router": { since: ["27.03.0"], source: "packets on 26.03.1 and 26.09.90" },
+  /** `ip_port_mappings` can name the protocol and the port of a backend's probes. */
+  "health-check-port": { since: ["27.03.0"], source: "ovn-nb(5), ip_port_mappings; packets on 26.09.90" },
+  /** With `options:fail_open`, all probed backends get traffic while none of them is online. */
+  "health-check-fails-open": { since: ["27.03.0"], source: "ovn-nb(5), fail_open; packets on 26.09.90" },
   /** Learned routes of origin `connected` do not form an ECMP group. */
   "no-ecmp-for-connected-origin": { since: ["25.03.0"], source: "lr_in_ip_routing in 24.03.9 to 26.09.0" },
   /** A static route can have a next hop of the other address family. */
   "nexthop-of-other-family": { since: ["25.03.0"], source: "lr_in_ip_routing in 24.03.9 and 25.03.0" },
   /** A switch with `other_config:ic-vxlan_mode`, even `false`, limits the zone to 1,023 datapath keys. */
-  "vxlan-key-limits-datapaths": { since: ["25.03.0"], source: "commit 059763e86; 25.03.0 to 26.09.0" },
+  "vxlan-key-limits-datapaths": {
+    since: ["25.03.0"],
+    until: ["27.03.0"],
+    source: "commit 059763e86; 25.03.0 to 26.09.0, and 26.09.90",
+  },
   /**
    * A route of origin `connected-dynamic` ranks as connected and is redistributed as `hub-spoke`, instead of
    * counting as static.
@@ -117,6 +125,42 @@ export const NORTHD_BEHAVIORS = {
   "limited-broadcast-stops-discovery": { since: ["26.09.0"], source: "26.03.1 and 26.09.0" },
   /** A route with `options:override-connected` outranks a connected network. */
   "override-connected": { since: ["26.09.0"], source: "ovn-nb(5), Logical_Router_Static_Route" },
+} as const satisfies Record<string, ReleaseRange>;
+
+/**
+ * The configurations in which ovn-northd or ovn-controller loses packets, although a later release could deliver them.
+ * Query an entry without `until` through `hasLimitation`, which does not assume it beyond `NEWEST_KNOWN_RELEASE`.
+ */
+export const NORTHD_LIMITATIONS = {
+  /** A router with the lower address of a /31 drops the packets from the upper one. */
+  "drops-upper-address-of-31": {
+    until: ["25.09.5", "26.03.3", "26.09.0"],
+    source: "packets on 23.03.1, 26.03.1 and 26.09.0",
+  },
+  /**
+   * A distributed router with an address in `lb_force_snat_ip` does not translate the replies of its load balancers.
+   * Later, it also gives that source to the balanced requests that leave through a gateway port.
+   */
+  "forced-snat-skips-replies": {
+    until: ["26.03.4", "26.09.1"],
+    source: "packets on 23.03.1, 26.03.1 and 26.09.90",
+  },
+  /** The load balancers of a distributed router work only if it has a gateway port. */
+  "load-balancer-needs-gateway-port": { until: ["27.03.0"], source: "packets on 26.03.1 and 26.09.90" },
+  /** A router with gateway ports balances only the requests that enter it on the chassis of such a port. */
+  "load-balancer-only-on-gateway": { source: "packets on 23.03.1 to 26.09.90" },
+  /** A router with gateway ports translates a backend's reply only if it passes such a port. */
+  "load-balancer-reply-needs-gateway-port": { source: "packets on 23.03.1 to 26.09.90" },
+  /** A router does not answer a request that it has translated to its own address. */
+  "no-answer-after-translation": { source: "packets on 23.03.1 to 26.09.90" },
+  /** Other chassis reach a gateway port only through a localnet port of its switch, or through `cr-SWITCHPORT`. */
+  "gateway-port-needs-localnet": {
+    source: "test/ovn-behavior/neighbor-gateway-drops.sh; 23.03.1 to 26.09.90",
+  },
+  /** A zone passes ARP and neighbor discovery replies on only if the transit router has a port in another zone. */
+  "neighbor-replies-need-remote-port": { source: "packets on 26.03.1, 26.09.0 and 26.09.90" },
+  /** A chassis has no flows for a switch or router merely because a port is pinned to it. */
+  "pinned-port-needs-local-datapath": { source: "packets on 26.03.1" },
 } as const satisfies Record<string, ReleaseRange>;
 
 const COMPARISON = "the comparison of both controllers in test/oracle/core/sync";
@@ -173,7 +217,7 @@ export const CONTROLLER_BEHAVIORS = {
   /** A connected network is advertised in the route table of its port. */
   "connected-routes-in-route-tables": { since: ["26.09.0"], source: "ovn-nb(5), route_table" },
   /** A route with a link-local next hop is not advertised. */
-  "withdraws-link-local-routes": { since: ["26.09.0"], source: COMPARISON },
+  "withdraws-link-local-routes": { since: ["26.03.3", "26.09.0"], source: `${COMPARISON}; OVN's history` },
   /** A switch port of type `router` is registered in IC-SB even without `options:router-port`. */
   "registers-port-without-router-port": { since: ["26.09.0"], source: COMPARISON },
   /** The holder of the IC-SB lock registers a transit router port that has no chassis. */

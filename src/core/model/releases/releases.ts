@@ -13,21 +13,30 @@ import {
   CONTROLLER_LIMITATIONS,
   NEWEST_KNOWN_RELEASE,
   NORTHD_BEHAVIORS,
+  NORTHD_LIMITATIONS,
   RELEASE_OF_OLD_NB_SCHEMA,
   SCHEMA_VERSIONS,
 } from "./release-table.ts";
 
-/** The name of a behavior of ovn-northd. */
-export type NorthdBehavior = keyof typeof NORTHD_BEHAVIORS;
+type Limitations = typeof NORTHD_LIMITATIONS;
+
+/** The name of a limitation that the newest known release still has. */
+export type OpenLimitation = {
+  [K in keyof Limitations]: Limitations[K] extends { until: FirstVersions } ? never : K;
+}[keyof Limitations];
+
+/** The name of a behavior of ovn-northd that is known for every release. */
+export type NorthdBehavior = keyof typeof NORTHD_BEHAVIORS | Exclude<keyof Limitations, OpenLimitation>;
 
 /** The name of a behavior of the interconnection controller. */
 export type ControllerBehavior = keyof typeof CONTROLLER_BEHAVIORS | keyof typeof CONTROLLER_LIMITATIONS;
 
 /** The name of a behavior of ovn-northd or of the interconnection controller. */
-export type Behavior = NorthdBehavior | ControllerBehavior;
+export type Behavior = NorthdBehavior | OpenLimitation | ControllerBehavior;
 
 const BEHAVIORS: Readonly<Record<Behavior, ReleaseRange>> = {
   ...NORTHD_BEHAVIORS,
+  ...NORTHD_LIMITATIONS,
   ...CONTROLLER_BEHAVIORS,
   ...CONTROLLER_LIMITATIONS,
 };
@@ -40,6 +49,16 @@ const BEHAVIORS: Readonly<Record<Behavior, ReleaseRange>> = {
  */
 export const hasBehavior = memoizePerPass((view: ZoneView, behavior: NorthdBehavior): boolean =>
   versionHasBehavior(inferNorthdVersion(view), behavior),
+);
+
+/**
+ * Checks whether a zone has a limitation. Returns null if its release is newer than the table, and so may have removed
+ * the limitation. A failure that rests on it is then unknown. A plan also evaluates a state with `assumesLimitations`.
+ */
+export const hasLimitation = memoizePerPass((view: ZoneView, limitation: OpenLimitation): boolean | null =>
+  isNewerThanTable(view) && !view.sources.assumesLimitations
+    ? null
+    : versionHasBehavior(inferNorthdVersion(view), limitation),
 );
 
 /** Returns the version of a zone's ovn-northd, or else the first version of the release that has its NB schema. */

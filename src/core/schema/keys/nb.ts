@@ -5,6 +5,7 @@ import type {
   GatewayChassis,
   HAChassis,
   LoadBalancer,
+  LoadBalancerHealthCheck,
   LogicalRouter,
   LogicalRouterPolicy,
   LogicalRouterPort,
@@ -169,6 +170,10 @@ const loadBalancerOptions = defineColumn<LoadBalancer, "options">("options");
 export const STATELESS_NAT_OPTION = loadBalancerOptions.boolean("use_stateless_nat");
 /** Balances on each chassis instead of on the gateway. */
 export const DISTRIBUTED_OPTION = loadBalancerOptions.boolean("distributed");
+
+const healthCheckOptions = defineColumn<LoadBalancerHealthCheck, "options">("options");
+/** Sends traffic to all probed backends while none of them is online. */
+export const FAIL_OPEN_OPTION = healthCheckOptions.boolean("fail_open");
 
 const translationOptions = defineColumn<NAT | LoadBalancer, "options">("options");
 /** Gives the neighboring routers a route to the NAT address or to the VIPs. */

@@ -29,6 +29,7 @@ import type { ChangePlan, ChangeRequest, PlanStep } from "./change.ts";
 import { classifyComponents, listBusyComponents } from "./components.ts";
 import type { DomainJoin } from "./domain-joins.ts";
 import { findDomainJoins } from "./domain-joins.ts";
+import { planWithLimitations } from "./limitations.ts";
 import { listConnections, summarizePathEffects } from "./path-effects.ts";
 import { predictFailure } from "./predict-failure.ts";
 import { findRecordedFaultErrors } from "./recorded-faults.ts";
@@ -64,11 +65,20 @@ function createNotConvergingProblem(): Problem {
  * @param muted see `ChangeOptions.mutedFindings`
  * @throws PreconditionError if an edit cannot be applied
  */
-export async function planChange(
+export function planChange(
   unscoped: DeploymentState,
   request: ChangeRequest,
   scope: DomainSelector | null = null,
   muted: readonly string[] = [],
+): Promise<ChangePlan> {
+  return planWithLimitations(unscoped, (state) => planInState(state, request, scope, muted));
+}
+
+async function planInState(
+  unscoped: DeploymentState,
+  request: ChangeRequest,
+  scope: DomainSelector | null,
+  muted: readonly string[],
 ): Promise<ChangePlan> {
   const { edits, errors = [], warnings = [], retiredZones = [], confirmedZones = [] } = request;
   const editing = new SimulatedDeployment(unscoped, retiredZones);

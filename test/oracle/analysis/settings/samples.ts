@@ -270,10 +270,7 @@ const ROUTER_PORT_SAMPLES: Samples = {
 };
 
 const OTHER_NB_SAMPLES: Samples = {
-  ...setAll(
-    "Address_Set.options Load_Balancer_Health_Check.options Gateway_Chassis.options BFD.options",
-    PAIRS,
-  ),
+  ...setAll("Address_Set.options Gateway_Chassis.options BFD.options", PAIRS),
   ...setAll(
     `NB_Global Logical_Switch Logical_Switch_Port Address_Set Port_Group Load_Balancer Load_Balancer_Health_Check
     ACL Logical_Router Logical_Router_Port Logical_Router_Static_Route Logical_Router_Policy NAT Gateway_Chassis
@@ -281,6 +278,10 @@ const OTHER_NB_SAMPLES: Samples = {
     PAIRS,
   ),
   ...setAll("Gateway_Chassis.name HA_Chassis_Group.name NAT.name Logical_Router_Policy.jump_chain", "other"),
+  ...withPrefix(
+    "Load_Balancer_Health_Check.options:",
+    setAll("interval timeout success_count failure_count", "3600"),
+  ),
   ...setAll("BFD.min_tx BFD.min_rx BFD.detect_mult", 100),
   "BFD.logical_port": { value: "lr1-ts1", ...PACKETS },
   "Logical_Router_Static_Route.selection_fields": { value: "ip_src", ...PACKETS },

@@ -17,7 +17,12 @@ test.each([
         ip_prefix: "10.9.0.1/32",
         nexthop: "169.254.100.2",
       })
-      .add("az1.nb", "Logical_Router_Policy", { _uuid: "drop", match: "ip4.dst == 10.9.0.1", action: "drop" })
+      .add("az1.nb", "Logical_Router_Policy", {
+        _uuid: "drop",
+        priority: 10,
+        match: "ip4.dst == 10.9.0.1",
+        action: "drop",
+      })
       .add("az1.nb", "Load_Balancer", { name: "web", vips: { [vip]: "10.0.1.10" } })
       .set("az1.nb", "Logical_Router", "lr1", {
         options: { chassis: "gw1" },

@@ -240,6 +240,7 @@ test.each<[FixtureRow<"nb", "Logical_Router_Policy">, string[]]>([
 ])("a policy with %j has the next hops and ports %j", (policy, expected) => {
   const zone = createZoneView({
     nb: {
+      NB_Global: [{ options: { northd_internal_version: "25.03.0" } }],
       Logical_Router: [{ name: "lr1", ports: ["v4", "v6"], policies: ["policy"] }],
       Logical_Router_Port: PORTS,
       Logical_Router_Policy: [{ _uuid: "policy", action: "reroute", ...policy }],
@@ -247,7 +248,7 @@ test.each<[FixtureRow<"nb", "Logical_Router_Policy">, string[]]>([
   });
   const hops = listPolicyHops(zone, required(zone.nb.Logical_Router_Policy.first()));
   expect(hops.map(({ nexthop, output_port }) => `${nexthop} ${output_port}`)).toEqual(expected);
-  expect(hasReroutePolicy(zone, getRouter(zone, "lr1"))).toBe(policy.action !== "drop");
+  expect(hasReroutePolicy(zone, getRouter(zone, "lr1"))).toBe(expected.length > 0);
 });
 
 test("the target of a route is its output port only if it has no next hop", () => {

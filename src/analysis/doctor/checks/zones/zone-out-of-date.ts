@@ -6,12 +6,14 @@ import { hasFailedIcDatabase, listZoneRows } from "#analysis/doctor/facts/zones/
 import { defineCheck } from "#analysis/doctor/model/check";
 import { getChangeKey, isSignificantChange } from "#analysis/doctor/reporting/pending-changes";
 import { isStaleRowDeletion } from "#analysis/doctor/reporting/stale-rows";
+import type { Finding } from "#analysis/fixes/finding";
 import { restartControllerFix, syncOnceFix } from "#analysis/fixes/fixes";
 import { createLagId } from "#core/model/diagnostics/faults";
-import { normalizeRouteName } from "#core/model/index";
-import { WRITE_CONFLICT_KEY } from "#core/schema/keys/index";
+import { normalizeRouteName, switchRef } from "#core/model/index";
+import { SWITCH_TUNNEL_KEY, VXLAN_MODE_KEY, WRITE_CONFLICT_KEY } from "#core/schema/keys/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import type { Fix } from "#core/util/problem";
+import { formatNameList } from "#core/util/summarize-names";
 import type { LoadedZone } from "#deployment/state/deployment-state";
 
 export const zoneOutOfDate = defineCheck({
@@ -34,13 +36,15 @@ export const zoneOutOfDate = defineCheck({
       !isControllerRestricted(zone) &&
       [...deployment.loadedZones.values()].every((holder) => omitOvnDifferences(holder, [change]).length > 0);
     const ownChanges = changes.filter((change) => !change.needsLeader || isDue(change));
-    const pending = ownChanges.filter(
+    const significant = ownChanges.filter(
       (change) => isSignificantChange(change) && !isStaleRowDeletion(change) && !isRefused(change),
     );
+    const pending = significant.filter((change) => findEmptySwitchWithoutKey(zone, change) === undefined);
     const [first] = pending;
     if (row === undefined) return;
     if (controller.state === "not-working" && controller.cause !== "stopped") return;
     if (hasFailedIcDatabase(deployment)) return;
+    yield* reportMissingKeys(zone, significant);
     const conflict = describeConflict(zone);
     // One observation does not show for how long a change has been pending.
     const common = {
@@ -70,6 +74,24 @@ export const zoneOutOfDate = defineCheck({
     };
   },
 });
+
+/** Returns the transit switch without ports to which a change only adds the tunnel key. */
+function findEmptySwitchWithoutKey({ view }: LoadedZone, { action, uuid, columns }: PlannedRowChange) {
+  const ls = action === "update" ? view.nb.Logical_Switch.get(uuid) : undefined;
+  if (ls === undefined || ls.ports.length > 0 || SWITCH_TUNNEL_KEY.has(ls)) return undefined;
+  const keys = [SWITCH_TUNNEL_KEY, VXLAN_MODE_KEY].map(({ name }) => `other_config:${name}`);
+  return Object.keys(columns).every((column) => keys.includes(column) || column.startsWith("external_ids:"))
+    ? ls
+    : undefined;
+}
+
+/** OVN's controller can leave out the key until the switch gets a port (observed in 26.09.90). No traffic needs it. */
+function reportMissingKeys(zone: LoadedZone, changes: readonly PlannedRowChange[]): Finding[] {
+  const rows = changes.flatMap((change) => findEmptySwitchWithoutKey(zone, change) ?? []).map(switchRef);
+  if (rows.length === 0) return [];
+  const text = `the controller of zone ${zone.name} has not set the tunnel key of ${formatCountedNoun(rows.length, "transit switch", "transit switches")} without ports (${formatNameList(rows.map(({ name }) => name))}); no traffic is affected`;
+  return [{ zone: zone.name, severity: "note", pending: [], text, rows, key: ["tunnel-keys"], fix: [] }];
+}
 
 /** Describes the write conflict that the zone's controller has published, if any. */
 function describeConflict({ view, liveness }: LoadedZone): string | undefined {

@@ -60,7 +60,7 @@ const addPeerPolicy = (nexthop: string) =>
       priority: 10,
       match: "ip4.dst == 198.51.100.1",
       action: "reroute",
-      nexthop,
+      nexthops: [nexthop],
     }),
   );
 
@@ -111,7 +111,12 @@ const addIpv6Acl = (match: string) => (fixture: DeploymentFixture) =>
 
 const addIpv6Policy = (match: string) => (fixture: DeploymentFixture) =>
   fixture
-    .add("az1.nb", "Logical_Router_Policy", { _uuid: "policy", match: `ip6 && ${match}`, action: "drop" })
+    .add("az1.nb", "Logical_Router_Policy", {
+      _uuid: "policy",
+      priority: 10,
+      match: `ip6 && ${match}`,
+      action: "drop",
+    })
     .set("az1.nb", "Logical_Router", "lr1", { policies: ["policy"] });
 
 export const TRAFFIC_LOSS_CASES: readonly CheckCase[] = [
@@ -131,6 +136,22 @@ export const TRAFFIC_LOSS_CASES: readonly CheckCase[] = [
       nearMiss,
     }),
   ),
+  {
+    code: "IC0663",
+    mutate: addPolicies(1, {
+      _uuid: "policy",
+      match: "ip4.dst == 192.0.2.1",
+      action: "reroute",
+      nexthops: ["198.51.100.1"],
+    }),
+    findings: ["IC0663 warning"],
+    fix: [`az1: ovn-nbctl list Logical_Router_Policy ${nbUuid("Logical_Router_Policy", "policy")}`],
+    nearMiss: addPolicies(1, {
+      match: "ip4.dst == 192.0.2.1",
+      action: "reroute",
+      nexthops: ["169.254.100.2"],
+    }),
+  },
   {
     code: "IC0305",
     mutate: addAcl("to-lport", 'outport == "ts1-az2" && ip4'),

@@ -1,6 +1,7 @@
 /** Tests the plan of a change in the number of a router's gateway ports. */
 
 import { expect, test } from "vitest";
+import { analyzeReachability } from "#analysis/reachability/index";
 import { findRedirectChassis } from "#core/model/gateways/chassis";
 import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import { planChange, SimulatedDeployment } from "#operations/pipeline/index";
@@ -138,6 +139,16 @@ const clearGateways = (port: string): DatabaseEdit<"nb"> => ({
   },
 });
 
+const addGateway = (port: string): DatabaseEdit<"nb"> => ({
+  database: "nb",
+  zone: "az1",
+  fill: (txn) => {
+    const chassis = txn.insert("Gateway_Chassis", { name: "second", chassis_name: "gw1" });
+    for (const { _uuid } of txn.find("Logical_Router_Port", "name", port))
+      txn.update("Logical_Router_Port", _uuid, { gateway_chassis: [chassis] });
+  },
+});
+
 const WAIVER = "router-traffic=az1/lre";
 const withVip = addLoadBalancers(1, "lre", {
   vips: { "198.51.100.80:80": "10.6.0.2:8080" },
@@ -199,16 +210,7 @@ test("a second gateway port does not silently separate two routers on different 
   const simulation = new SimulatedDeployment(buildState(mutations));
   await simulation.apply(attach("lrn", "gw3"));
   await simulation.converge();
-  const makeGatewayPort: DatabaseEdit<"nb"> = {
-    database: "nb",
-    zone: "az1",
-    fill: (txn) => {
-      const chassis = txn.insert("Gateway_Chassis", { name: "second", chassis_name: "gw1" });
-      for (const { _uuid } of txn.find("Logical_Router_Port", "name", "lr1-ls1"))
-        txn.update("Logical_Router_Port", _uuid, { gateway_chassis: [chassis] });
-    },
-  };
-  const { errors, paths } = await planChange(simulation.getState(), { edits: [makeGatewayPort] });
+  const { errors, paths } = await planChange(simulation.getState(), { edits: [addGateway("lr1-ls1")] });
   expect(errors.map(({ code }) => code)).toContain("IC0428");
   expect(paths.map(({ grade }) => grade)).toContain("closed");
 });
@@ -240,4 +242,38 @@ test.each([
     chassis && "gw1",
     undefined,
   ]);
+});
+
+test.each([
+  ["26.09.0", "broken"],
+  ["26.09.90", "unknown"],
+])(
+  "on %s, a change that hits a limitation is refused, and its paths are then %s",
+  async (release, verdict) => {
+    const pinned = [
+      EDGE,
+      setRelease(1, release),
+      addDatapath("Logical_Router", "lrn"),
+      addDatapath("Logical_Switch", "far"),
+      connect("lrn", "far", "10.7.0.1/24"),
+      addVm("client", "far", "10.7.0.2", "hv5"),
+      bind("cr-ts1-az1", "ts1", { type: "chassisredirect", chassis: "gw1" }),
+    ];
+    const simulation = new SimulatedDeployment(buildState(pinned));
+    await simulation.apply(attach("lrn", "gw3"));
+    await simulation.converge();
+    const edit = addGateway("lr1-ls1");
+    const { errors } = await planChange(simulation.getState(), { edits: [edit] });
+    expect(errors.map(({ waiver }) => waiver)).toContainEqual(expect.stringMatching(/^IC0428:/));
+    await simulation.apply(edit);
+    await simulation.converge();
+    const verdicts = analyzeReachability(simulation.getState()).groups.map((group) => group.verdict);
+    expect(new Set(verdicts)).toEqual(new Set(["reachable", verdict]));
+  },
+);
+
+test("a release after the newest known one keeps the refusal of a second gateway port", async () => {
+  const state = buildState([EDGE, OFF_GATEWAY, setRelease(1, "26.09.90")]);
+  const { errors } = await planChange(state, { edits: [attach("lre")] });
+  expect(errors.map(({ waiver }) => waiver)).toEqual([WAIVER]);
 });

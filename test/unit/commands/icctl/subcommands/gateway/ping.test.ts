@@ -155,6 +155,19 @@ describe("diagnosePing", () => {
   );
 });
 
+it.each([
+  ["remote", { received: 0 }, true],
+  ["local", { received: 0 }, false],
+  ["local", { received: 5, dropsReplies: true }, true],
+] as const)("on a /31 whose lower end is %s, %j names the subnet: %s", (lowerEnd, result, isNamed) => {
+  const target = { ...TARGET, addresses: TARGET.addresses && { ...TARGET.addresses, lowerEnd } };
+  const { hints } = diagnosePing(
+    { target, tunnel: TUNNEL, sent: 5, ...result },
+    { ...CONTEXT, measurements: [] },
+  );
+  expect(["/31", "UDP port"].map((word) => hints.join().includes(word))).toEqual([isNamed, !isNamed]);
+});
+
 describe("buildPingReport", () => {
   it.each([
     [0, 2, "failed", /^Gateway gw1 has failed: .*gateway drain gw1.*The path from gw1 is healthy/s],
