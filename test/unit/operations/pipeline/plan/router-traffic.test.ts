@@ -277,3 +277,16 @@ test("a release after the newest known one keeps the refusal of a second gateway
   const { errors } = await planChange(state, { edits: [attach("lre")] });
   expect(errors.map(({ waiver }) => waiver)).toEqual([WAIVER]);
 });
+
+test.each([
+  ["23.03.1", ["IC0624"]],
+  ["26.03.1", []],
+])("a third gateway port of a router with a VIP on %s is refused by %j", async (release, codes) => {
+  const simulation = new SimulatedDeployment(buildState([EDGE, withVip, setRelease(1, release)]));
+  await simulation.apply(attach("lre"));
+  await simulation.converge();
+  const listCodes = async (edit: DatabaseEdit<"nb">) =>
+    (await planChange(simulation.getState(), { edits: [edit] })).errors.flatMap(({ code }) => code ?? []);
+  expect((await listCodes(addGateway("lre-inner"))).filter((code) => code === "IC0624")).toEqual(codes);
+  expect(await listCodes(addGateway("lre-outer"))).toEqual([]);
+});
