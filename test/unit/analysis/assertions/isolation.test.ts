@@ -222,7 +222,7 @@ test.for<[string, RegExp, FixtureMutation[], object?]>([
   ],
   [
     "a reroute behind one that OVN ignores",
-    /^unknown/,
+    /^violated/,
     [misroute, policies(1, ["reroute", "ip4", { nexthops: ["192.0.2.1"] }], ["reroute", "ip4", TO_AZ2])],
   ],
   [
