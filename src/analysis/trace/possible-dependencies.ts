@@ -8,6 +8,7 @@
 
 import { getPinnedChassis, isGatewayRouter } from "#core/model/gateways/chassis";
 import { listRouterPorts } from "#core/model/index";
+import { hasBehavior } from "#core/model/releases/releases";
 import { findAttachedSwitch, isExternalPort } from "#core/model/routing/next-hops";
 import { listLoadBalancers } from "#core/model/workloads/load-balancers";
 import { findPeerRouterPort, listSwitchPorts } from "#core/model/workloads/switch-ports";
@@ -91,6 +92,8 @@ const SETTINGS_CONDITIONS: Record<SettingsSubject, ZoneCondition> = {
     gatewayPorts
       .flatMap((port) => findAttachedSwitch(view, port) ?? [])
       .some((ls) => !TRANSIT_SWITCH_KEY.has(ls) || listSwitchPorts(view, ls).filter(isLocalPort).length > 1),
+  "tunnel-return": ({ zone: { view }, routers, gatewayPorts }) =>
+    routers.length > 1 && gatewayPorts.length > 1 && hasBehavior(view, "drops-redirection-to-input-tunnel"),
   recirculation: ({ zone: { view }, switches, locations }, { zones }) =>
     locations.some(({ chassis }) => chassis !== null && usesUserspaceDatapath(chassis)) &&
     switches.some((ls) => tracksConnections(view, ls)) &&

@@ -55,6 +55,7 @@ import { explainMissingRoute, findAddressee, findIgnoredRoute, isForOtherTables 
 import { hasNatAddress, listLoadBalancerPorts, translateOnEgress, translateOnIngress } from "./nat.ts";
 import { checkUpperSource } from "./point-to-point.ts";
 import { applyPolicies } from "./router-policies.ts";
+import { checkTunnelReturn } from "./tunnel-return.ts";
 import {
   checkEnumerations,
   checkOutputPort,
@@ -364,7 +365,11 @@ function redirectToGateway(trace: TraceState, port: LogicalRouterPort): TraceSta
   const chassis = findRedirectChassis(view, port.name);
   return chassis === undefined
     ? updateTrace(addFaults(trace, findGatewayFault(trace.zone, port)), { chassis: null, binding: undefined })
-    : moveToChassis(checkBridgedRedirect(trace, port, chassis), chassis, binding);
+    : moveToChassis(
+        checkBridgedRedirect(checkTunnelReturn(trace, port, chassis), port, chassis),
+        chassis,
+        binding,
+      );
 }
 
 /**

@@ -25,7 +25,13 @@ export type ColocationSubject = "connection" | "load-balancer" | "delivery" | "r
 
 /** The reason why a trace reads the settings of a chassis. */
 export type SettingsSubject =
-  "peer" | "localnet" | "packet-mark" | "bridged-redirect" | "gateway-access" | "recirculation";
+  | "peer"
+  | "localnet"
+  | "packet-mark"
+  | "bridged-redirect"
+  | "gateway-access"
+  | "tunnel-return"
+  | "recirculation";
 
 export type ChassisDependency =
   | TunnelDependency

@@ -145,6 +145,11 @@ export const NORTHD_LIMITATIONS = {
     until: ["26.03.4", "26.09.1"],
     source: "packets on 23.03.1, 26.03.1 and 26.09.90",
   },
+  /** A packet is dropped if one router redirects it to a gateway, and the next one redirects it straight back. */
+  "drops-redirection-to-input-tunnel": {
+    until: ["25.03.0"],
+    source: "packets on 23.03.1, 25.03.0 and 26.03.1; assumed between 23.03 and 25.03",
+  },
   /** The load balancers of a distributed router work only if it has a gateway port. */
   "load-balancer-needs-gateway-port": { until: ["27.03.0"], source: "packets on 26.03.1 and 26.09.90" },
   /** A router with gateway ports balances only the requests that enter it on the chassis of such a port. */

@@ -5,7 +5,8 @@ import { createHost, twoZoneDeployment } from "#test/harness/packets/topology";
 import { INSTALL_TIMEOUT_MS, isAtLeast } from "#test/harness/programs/ovn-releases";
 import { selectReleases } from "#test/harness/select-releases";
 import { testIf } from "#test/harness/test-if";
-import { compareFlows, expectAgreement, listFindings } from "./compare-packets.ts";
+import { createVm, linkCommands, uplinkCommands, vmCommands } from "../public-setups/setup.ts";
+import { compareFlows, expectAgreement, listCauses, listFindings } from "./compare-packets.ts";
 
 describe.each(selectReleases("25.03.0"))("OVN %s", (release) => {
   let oracle: PacketOracle;
@@ -24,6 +25,42 @@ describe.each(selectReleases("25.03.0"))("OVN %s", (release) => {
     const flow = { from: "vm1-1", to: "10.2.1.10", protocol: "udp", port: 53 } as const;
     const verdict = isAtLeast(release, "25.03") ? "reachable" : "unreachable";
     await expectAgreement(oracle, twoZoneDeployment([command]), flow, verdict);
+  });
+
+  it("a packet that two routers redirect to a gateway and back is lost only in 23.03", async () => {
+    const createLink = (router: string, ls: string, network: string, ...gateways: string[]) => ({
+      zone: "az1",
+      router,
+      switch: ls,
+      networks: [network],
+      gateways,
+    });
+    const [inside, uplink] = [
+      createLink("a", "net", "10.1.1.1/24"),
+      createLink("b", "ext", "10.1.9.1/24", "az1-gw1"),
+    ];
+    const transits = ["a", "b"].map((router, i) =>
+      createLink(router, "ts1", `169.254.1.${i + 1}/24`, "az1-gw2"),
+    );
+    const vm = createVm("vm", inside, 1, "10.1.1.10");
+    const outside = { ...createVm("outside", uplink, 1, "10.1.9.10"), chassis: null };
+    const commands = [
+      ...[inside, ...transits].flatMap(linkCommands),
+      ...uplinkCommands(uplink),
+      ...vmCommands(vm),
+      `az1 static-mac-binding-add az1-b-ext 10.1.9.10 ${outside.mac}`,
+    ];
+    const deployment = { zones: ["az1", "az2"], steps: [["ic ts-add ts1"], commands], hosts: [vm, outside] };
+    const comparisons = await compareFlows(oracle, deployment, [
+      { from: "vm", to: "10.1.9.10", protocol: "icmp" },
+    ]);
+    const isFixed = isAtLeast(release, "25.03");
+    expect(
+      comparisons.map(({ packets, trace }) => [
+        packets.works,
+        listCauses(trace, false).includes("unsupported"),
+      ]),
+    ).toEqual([[isFixed, !isFixed]]);
   });
 
   testIf(isAtLeast(release, "25.03"))(

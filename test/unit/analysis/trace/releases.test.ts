@@ -19,7 +19,15 @@ import {
 } from "#test/harness/analysis/fixture-mutations";
 import { labelToUuid } from "#test/harness/memory/fixture-database";
 import type { Setup } from "./scenarios.ts";
-import { deploy, describePaths, moveVm, trace } from "./scenarios.ts";
+import {
+  addGatewayPort,
+  addHypervisor,
+  addNeighborRouter,
+  deploy,
+  describePaths,
+  moveVm,
+  trace,
+} from "./scenarios.ts";
 
 const [OLD, NEW, MAIN] = ["25.03.0", "26.09.0", "26.09.90"];
 const [VM1, VM2, LR2, VIP] = ["10.0.1.10", "10.0.2.10", "169.254.100.2", "192.0.2.1"];
@@ -130,6 +138,41 @@ test.each<[string, Setup, string, Record<string, string>]>([
   const describeOn = (version: string) =>
     describePaths(trace([...setup, setRelease(1, version)], query).forward.paths);
   expect(Object.fromEntries(Object.keys(expected).map((version) => [version, describeOn(version)]))).toEqual(
+    expected,
+  );
+});
+
+test.each([
+  ["23.03.1", "gw1", true],
+  ["23.03.1", "hv1", false],
+  [OLD, "gw1", false],
+])("on %s, a redirection from gw1 to hv1 and then to %s is doubted: %s", (version, chassis, expected) => {
+  const port = {
+    name: "lr3-out",
+    mac: "aa:aa:aa:aa:03:02",
+    networks: ["10.9.0.1/24"],
+    gateway_chassis: ["lr3-out"],
+  };
+  const binding = {
+    logical_port: "cr-lr3-out",
+    type: "chassisredirect",
+    datapath: "lr1",
+    tunnel_key: 9,
+    chassis,
+  };
+  const setup = [
+    addHypervisor(1),
+    addGatewayPort(1, "hv1"),
+    addNb(1, "Gateway_Chassis", { name: port.name, chassis_name: chassis }),
+    addNb(1, "Logical_Router_Port", port),
+    addSb(1, "Port_Binding", binding),
+    addNeighborRouter({ ports: ["lr3-ls1", port.name] }),
+    addRoutes(1, route("10.9.0.0/24", "10.0.1.3")),
+    addRoutes(2, route("10.9.0.0/24", "169.254.100.1")),
+    setRelease(1, version),
+  ];
+  const obstacles = trace(setup, "vm2 10.9.0.5").forward.paths.flatMap((path) => path.obstacles);
+  expect(obstacles.some(({ cause, row }) => cause === "unsupported" && row.name === port.name)).toBe(
     expected,
   );
 });
