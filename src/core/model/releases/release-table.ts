@@ -153,11 +153,11 @@ export const NORTHD_LIMITATIONS = {
   /** The load balancers of a distributed router work only if it has a gateway port. */
   "load-balancer-needs-gateway-port": { until: ["27.03.0"], source: "packets on 26.03.1 and 26.09.90" },
   /** A router with gateway ports balances only the requests that enter it on the chassis of such a port. */
-  "load-balancer-only-on-gateway": { source: "packets on 23.03.1 to 26.09.90" },
+  "load-balancer-only-on-gateway": { source: "packets on 25.03.0, 26.03.1 and 26.09.90" },
   /** A router with gateway ports translates a backend's reply only if it passes such a port. */
-  "load-balancer-reply-needs-gateway-port": { source: "packets on 23.03.1 to 26.09.90" },
+  "load-balancer-reply-needs-gateway-port": { source: "packets on 25.03.0, 26.03.1 and 26.09.90" },
   /** A router does not answer a request that it has translated to its own address. */
-  "no-answer-after-translation": { source: "packets on 23.03.1 to 26.09.90" },
+  "no-answer-after-translation": { source: "packets on 23.03.1 and 26.03.1" },
   /** Other chassis reach a gateway port only through a localnet port of its switch, or through `cr-SWITCHPORT`. */
   "gateway-port-needs-localnet": {
     source: "test/ovn-behavior/neighbor-gateway-drops.sh; 23.03.1 to 26.09.90",

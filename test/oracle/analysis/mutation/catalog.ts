@@ -597,7 +597,7 @@ export const UNMUTATED_SETTINGS: Readonly<Record<string, readonly string[]>> = {
   "the oracle's hosts do not answer health checks": [
     "nb.Load_Balancer.ip_port_mappings",
     "nb.Load_Balancer_Health_Check.vip",
-    "nb.Load_Balancer_Health_Check.options:fail_open",
+    "nb.Load_Balancer_Health_Check.options*",
     "sb.Service_Monitor.*",
   ],
   "a binding applies only to addresses that need ARP, for which the oracle does not wait": [
