@@ -36,7 +36,7 @@ export function describeOutcome({ works, failedAt, request }: FlowOutcome): stri
 }
 
 /** The way in which a plan reports a loss. */
-export type LossReport = "path" | "route" | "nat" | `refusal ${string}`;
+export type LossReport = "path" | "path from another network" | "route" | "nat" | `refusal ${string}`;
 
 /**
  * Returns how a plan has reported the loss of a flow, or null if it has not. Layouts use the same addresses, so only
@@ -47,7 +47,7 @@ export type LossReport = "path" | "route" | "nat" | `refusal ${string}`;
  */
 export function findLossReport(
   plan: EditPlan,
-  { routerNames }: Layout,
+  { routerNames, routers: ownRouters }: Layout,
   outcomes: readonly [FlowOutcome, FlowOutcome],
   isShared: boolean,
 ): LossReport | null {
@@ -58,6 +58,10 @@ export function findLossReport(
     sets: entry.sets.filter(({ sources }) => sources.some(({ router }) => isOwn(router))),
   }));
   if (isNamedByPaths(paths, sent)) return "path";
+  // No path starts at a provider network, so a plan lists only the paths from the other networks of its router.
+  const [firstVm] = ownRouters.find((own) => own.providerAddresses?.includes(sent.source))?.vms ?? [];
+  if (firstVm?.addresses.some((source) => isNamedByPaths(paths, { ...sent, source })))
+    return "path from another network";
   const addresses = [sent.source, sent.destination, request?.source ?? ""];
   for (const { kind, effect, routers, items } of plan.impact) {
     if (!routers.some(isOwn)) continue;

@@ -55,6 +55,7 @@ export function generateTenantLayout(dice: Dice, id: number, gateways: ZoneGatew
       prefixes: tenant.networks,
       links,
       vms: tenant.vms,
+      providerAddresses: tenant.providerVm?.addresses ?? [],
       outside,
       floatingIps,
       vips,
