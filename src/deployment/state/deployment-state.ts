@@ -41,7 +41,7 @@ export interface DeploymentDumps {
   /** @internal Set if only the interconnection was read: the number of other switches and routers in each of `zones`. */
   readonly omittedDatapaths?: readonly number[] | undefined;
   /** @internal Set by `planWithLimitations`. */
-  readonly assumesLimitations?: boolean;
+  readonly onAssumedLimitation?: () => void;
   /** @internal Set by `keepDownGateways` and `inheritDownGateways`. */
   readonly downGateways?: readonly ZoneComponent[];
   /** @internal Replaces the faults that the records in the rows show. See `listObservedFaults`. */
@@ -257,8 +257,8 @@ export class DeploymentState {
       const zone = { name, row, dumps, liveness: this.#findLiveness(name, i), rows: { nb, sb } };
       const ic = requiresIc ? [this.dumps.icNb, this.dumps.icSb] : [];
       const isRead = [dumps.nb, dumps.sb, ...ic].every(isDatabaseDump) && !excludedZones.has(name);
-      const { omittedDatapaths, assumesLimitations } = this.dumps;
-      const sources = { nb, sb, icNb, icSb, omittedDatapaths: omittedDatapaths?.[i], assumesLimitations };
+      const { omittedDatapaths, onAssumedLimitation } = this.dumps;
+      const sources = { nb, sb, icNb, icSb, omittedDatapaths: omittedDatapaths?.[i], onAssumedLimitation };
       if (dumps.ignored) found.set(name, { kind: "ignored", ...zone, reason: dumps.ignored });
       else if (isRead) found.set(name, { kind: "loaded", ...zone, view: new ZoneView(sources) });
       else found.set(name, { kind: "unread", ...zone });

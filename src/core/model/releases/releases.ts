@@ -53,13 +53,15 @@ export const hasBehavior = memoizePerPass((view: ZoneView, behavior: NorthdBehav
 
 /**
  * Checks whether a zone has a limitation. Returns null if its release is newer than the table, and so may have removed
- * the limitation. A failure that rests on it is then unknown. A plan also evaluates a state with `assumesLimitations`.
+ * the limitation. A failure that rests on it is then unknown. A plan assumes it; see `onAssumedLimitation`.
  */
-export const hasLimitation = memoizePerPass((view: ZoneView, limitation: OpenLimitation): boolean | null =>
-  isNewerThanTable(view) && !view.sources.assumesLimitations
-    ? null
-    : versionHasBehavior(inferNorthdVersion(view), limitation),
-);
+export const hasLimitation = memoizePerPass((view: ZoneView, limitation: OpenLimitation): boolean | null => {
+  if (isNewerThanTable(view)) {
+    if (view.sources.onAssumedLimitation === undefined) return null;
+    view.sources.onAssumedLimitation();
+  }
+  return versionHasBehavior(inferNorthdVersion(view), limitation);
+});
 
 /** Returns the version of a zone's ovn-northd, or else the first version of the release that has its NB schema. */
 export const inferNorthdVersion = memoizePerPass(

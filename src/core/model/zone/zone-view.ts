@@ -28,8 +28,8 @@ import { NO_IDENTITY, resolveIdentity } from "./zone-identity.ts";
 export type ZoneSources = { readonly [D in DatabaseName]: RowSource<Schemas[D]> } & {
   /** The number of switches and routers that a diagnosis has left out because they are not interconnected. */
   readonly omittedDatapaths?: number | undefined;
-  /** Whether a release that is newer than the release table is assumed to have the table's limitations. */
-  readonly assumesLimitations?: boolean | undefined;
+  /** If set, a release that is newer than the release table is assumed to have its limitations. Each use calls this. */
+  readonly onAssumedLimitation?: (() => void) | undefined;
 };
 
 /** An IC-SB row that names its zone. */

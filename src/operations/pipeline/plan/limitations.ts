@@ -19,12 +19,18 @@ export async function planWithLimitations(
   deployment: DeploymentState,
   plan: (state: DeploymentState) => Promise<ChangePlan>,
 ): Promise<ChangePlan> {
-  const actual = await plan(deployment);
-  const hasNewerZone = [...deployment.loadedZones.values()].some(({ view }) => isNewerThanTable(view));
-  if (!hasNewerZone || actual.steps.length === 0) return actual;
+  if (![...deployment.loadedZones.values()].some(({ view }) => isNewerThanTable(view)))
+    return plan(deployment);
+  let isAssumed = false;
+  const onAssumedLimitation = () => {
+    isAssumed = true;
+  };
   const limited = await plan(
-    new DeploymentState({ ...deployment.dumps, assumesLimitations: true }, deployment.rows),
+    new DeploymentState({ ...deployment.dumps, onAssumedLimitation }, deployment.rows),
   );
+  // Most plans meet no limitation, and are then the same without the assumption.
+  if (!isAssumed) return limited;
+  const actual = await plan(deployment);
   return {
     ...actual,
     errors: mergeProblems(actual.errors, limited.errors),
