@@ -205,6 +205,9 @@ async function planInState(
     (mayHideJoin || domainJoins.length > 0)
   )
     domainJoins = await findJoinsWithoutDrains([before, after], isAffected, recovering);
+  const routerLosses = converged
+    ? findRouterTrafficErrors([unchanged.state, after], diagnosis.refusedFaults)
+    : [];
   const affected = listAffectedZones(deployment, steps, diff);
   const unknown = affected.filter((zone) => !isLoaded(zone) && !retiredZones.includes(zone.name));
   const busy = listBusyComponents(deployment, steps, work, request.awaitedControllers);
@@ -222,7 +225,7 @@ async function planInState(
       ...editErrors,
       ...(converged ? [] : [createNotConvergingProblem()]),
       ...diagnosis.errors,
-      ...(converged ? findRouterTrafficErrors([unchanged.state, after], diagnosis.refusedFaults) : []),
+      ...(request.gatewayDrain ? [] : routerLosses),
       ...findRecordedFaultErrors(unscoped, paths?.changes ?? [], muted),
       ...unknown.filter((zone) => request.requiresPeers || !isPeer(zone)).map(createUnreadableZoneError),
     ],
@@ -232,6 +235,8 @@ async function planInState(
       ...attachmentWarnings,
       ...findDownTunnelWarnings(deployment, after),
       ...diagnosis.warnings,
+      // A drain must stay possible during an outage, and an undrain only restores the configured gateways.
+      ...(request.gatewayDrain ? routerLosses.map(({ waiver: _, ...problem }) => problem) : []),
     ],
     components: classifyComponents(deployment, busy, request, {
       affected: affected.map(({ name }) => name),

@@ -7,7 +7,11 @@ import type { ComparedStates, RouterLoss } from "#analysis/reachability/index";
 import { findRouterLosses, withMemoizationInBoth } from "#analysis/reachability/index";
 import type { FaultId } from "#core/model/diagnostics/faults";
 import { createFaultId, getFaultId } from "#core/model/diagnostics/faults";
-import { listGatewayPorts } from "#core/model/index";
+import { findRedirectChassis } from "#core/model/gateways/chassis";
+import type { ZoneView } from "#core/model/index";
+import { listGatewayPorts, listLoadBalancers } from "#core/model/index";
+import { hasBehavior } from "#core/model/releases/releases";
+import type { LogicalRouter } from "#core/schema/nb";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { groupByKeys, selectDistinct } from "#core/util/group-by";
 import type { Problem } from "#core/util/problem";
@@ -18,7 +22,7 @@ const REDIRECTION_HINT =
   "keep one gateway port on this router, and attach another router that routes to it; or add a localnet port to the switch";
 
 /**
- * Returns one error for each cause of a loss on a router whose number of gateway ports changes.
+ * Returns one error for each cause of a loss on a router whose gateway ports change.
  *
  * @param refusedFaults the faults that already refuse the change, with the waiver of their check
  */
@@ -39,20 +43,37 @@ export function findRouterTrafficErrors(
       return [...zone.view.nb.Logical_Router].flatMap((router) => {
         const old = earlier?.view.nb.Logical_Router.get(router._uuid);
         if (earlier === undefined || old === undefined) return [];
-        const count = listGatewayPorts(zone.view, router).length;
-        if (count === listGatewayPorts(earlier.view, old).length) return [];
+        const ports = listGatewayPorts(zone.view, router);
+        const isResized = ports.length !== listGatewayPorts(earlier.view, old).length;
+        if (!isResized && !movesLoadBalancers(earlier.view, zone.view, router)) return [];
         const losses = findRouterLosses(states, [earlier, zone], old).filter((loss) => !isRefused(loss));
         const byCause = groupByKeys(losses, ({ obstacle }) => [getFaultId(obstacle)]);
-        return [...byCause.values()].flatMap((group) => describeLosses(zone.name, router.name, count, group));
+        return [...byCause.values()].flatMap((group) =>
+          describeLosses(zone.name, router.name, isResized ? ports.length : null, group),
+        );
       });
     }),
   );
 }
 
+/** Checks whether a gateway port moves on a router whose load balancers work on the chassis of only one such port. */
+function movesLoadBalancers(before: ZoneView, after: ZoneView, router: LogicalRouter): boolean {
+  const ports = listGatewayPorts(after, router);
+  return (
+    ports.length > 1 &&
+    !hasBehavior(after, "load-balancer-on-all-gateway-ports") &&
+    listLoadBalancers(after, router).length > 0 &&
+    ports.some(
+      ({ name }) => findRedirectChassis(before, name)?.name !== findRedirectChassis(after, name)?.name,
+    )
+  );
+}
+
+/** @param gatewayPorts the new number of gateway ports; null if a port only moves */
 function describeLosses(
   zone: string,
   router: string,
-  gatewayPorts: number,
+  gatewayPorts: number | null,
   losses: readonly RouterLoss[],
 ): Problem[] {
   const obstacle = losses.find((loss) => loss.obstacle.certain)?.obstacle ?? losses[0]?.obstacle;
@@ -61,9 +82,11 @@ function describeLosses(
     losses.map(({ flow: { from, to } }) => `${from.label} to ${to.label}`),
     (label) => label,
   );
+  const change =
+    gatewayPorts === null ? "after the move" : `with ${formatCountedNoun(gatewayPorts, "gateway port")}`;
   const text =
-    `with ${formatCountedNoun(gatewayPorts, "gateway port")}, router ${router} ${obstacle.certain ? "would" : "may"} ` +
+    `${change}, router ${router} ${obstacle.certain ? "would" : "may"} ` +
     `lose its own traffic (${formatNameList(flows)}): ${obstacle.text}`;
-  const hints = obstacle.cause === "no-localnet-port" && gatewayPorts > 1 ? [REDIRECTION_HINT] : [];
+  const hints = obstacle.cause === "no-localnet-port" && (gatewayPorts ?? 0) > 1 ? [REDIRECTION_HINT] : [];
   return [{ zone, text, hints, waiver: getRouterTrafficWaiver(zone, router) }];
 }

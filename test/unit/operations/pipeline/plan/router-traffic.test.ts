@@ -1,6 +1,6 @@
 /** Tests the plan of a change in the number of a router's gateway ports. */
 
-import { expect, test } from "vitest";
+import { assert, expect, test } from "vitest";
 import { analyzeReachability } from "#analysis/reachability/index";
 import { findRedirectChassis } from "#core/model/gateways/chassis";
 import type { DatabaseEdit } from "#core/model/tables/database-edit";
@@ -290,3 +290,43 @@ test.each([
   expect((await listCodes(addGateway("lre-inner"))).filter((code) => code === "IC0624")).toEqual(codes);
   expect(await listCodes(addGateway("lre-outer"))).toEqual([]);
 });
+
+test.each([
+  ["23.03.1", undefined, [WAIVER], 0],
+  ["23.03.1", true, [], 1],
+  ["26.03.1", undefined, [], 0],
+] as const)(
+  "on %s, with drain %s, a move of the port that serves the VIPs has the waivers %j",
+  async (release, gatewayDrain, waivers, warningCount) => {
+    // OVN 23.03 serves the load balancers on the gateway port with the lowest UUID.
+    const name = ["a", "b", "c", "d", "e", "f"].find(
+      (suffix) =>
+        labelToUuid("nb", "Logical_Router_Port", `lre-${suffix}`) <
+        labelToUuid("nb", "Logical_Router_Port", "lre-outer"),
+    );
+    assert(name !== undefined);
+    const state = buildState([
+      EDGE,
+      withVip,
+      setRelease(1, release),
+      addNat("lre", nat("snat", "198.51.100.10", "10.6.0.0/24")),
+      addDatapath("Logical_Switch", name),
+      connect("lre", name, "192.168.9.1/24", "gw1"),
+      (f) => f.drop("az1.sb", "Port_Binding", "cr-outer-lre", `cr-${name}-lre`),
+    ]);
+    const move: DatabaseEdit<"nb"> = {
+      database: "nb",
+      zone: "az1",
+      fill: (txn) => {
+        for (const { _uuid } of txn.find("Gateway_Chassis", "name", `lre-${name}`))
+          txn.update("Gateway_Chassis", _uuid, { chassis_name: "gw3" });
+      },
+    };
+    const { errors, warnings } = await planChange(state, {
+      edits: [move],
+      ...(gatewayDrain && { gatewayDrain }),
+    });
+    expect([...new Set(errors.map(({ waiver }) => waiver))], JSON.stringify(errors)).toEqual(waivers);
+    expect(Math.min(warnings.length, 1), JSON.stringify(warnings)).toBe(warningCount);
+  },
+);
