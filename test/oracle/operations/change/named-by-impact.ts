@@ -1,5 +1,6 @@
 /** Decides whether a plan's impact report predicted that a flow would break. */
 import { BlockList, isIP } from "node:net";
+import type { PathSet } from "#analysis/paths/paths";
 import type { Impact } from "#core/sync/impact/impact";
 import type { PathImpact } from "#operations/pipeline/index";
 import type { Flow, FlowPath, Leg } from "./flows.ts";
@@ -72,16 +73,21 @@ export function findNamingImpact(
   });
 }
 
+type PacketAddresses = Pick<Flow["packet"], "source" | "destination">;
+
 /** Checks whether a plan lists the path of a flow as lost or unknown. */
-export function isNamedByPaths(
-  paths: readonly PathImpact[],
-  packet: { readonly source: string; readonly destination: string },
-): boolean {
+export function isNamedByPaths(paths: readonly PathImpact[], packet: PacketAddresses): boolean {
+  const sets = paths.flatMap(({ effect, sets }) => (effect === "lost" || effect === "unknown" ? sets : []));
+  return containsPath(sets, packet);
+}
+
+/** Checks whether the path of a packet belongs to one of `sets`. */
+export function containsPath(sets: readonly PathSet[], packet: PacketAddresses): boolean {
   const contains = (networks: readonly { readonly prefix: string }[], address: string) =>
     networks.some(({ prefix }) => mentionsPrefixOf(prefix, address));
-  return paths
-    .flatMap(({ effect, sets }) => (effect === "lost" || effect === "unknown" ? sets : []))
-    .some((set) => contains(set.sources, packet.source) && contains(set.destinations, packet.destination));
+  return sets.some(
+    (set) => contains(set.sources, packet.source) && contains(set.destinations, packet.destination),
+  );
 }
 
 /** Checks whether any prefix in `text` covers an address. `text` is a single prefix or a match expression. */

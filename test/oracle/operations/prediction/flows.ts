@@ -1,10 +1,14 @@
 /** Lists the flows of a layout, and decides whether a plan has reported the loss of one. */
+import type { PathSet } from "#analysis/paths/paths";
+import { analyzeReachability } from "#analysis/reachability/index";
 import type { Problem } from "#core/util/problem";
+import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { EditPlan } from "#operations/index";
+import type { PacketHeader } from "#test/harness/packets/frames";
 import type { FlowOutcome, PacketFlow, PacketHost } from "#test/harness/packets/packet-oracle";
 import type { Dice } from "../../analysis/assertions/tenants.ts";
 import { getFamily } from "../../analysis/assertions/tenants.ts";
-import { isNamedByPaths, mentionsPrefixOf } from "../change/named-by-impact.ts";
+import { containsPath, isNamedByPaths, mentionsPrefixOf } from "../change/named-by-impact.ts";
 import type { Layout } from "./layout.ts";
 import { SERVICE_PORT } from "./layout.ts";
 
@@ -47,24 +51,19 @@ export type LossReport = "path" | "path from another network" | "route" | "nat" 
  */
 export function findLossReport(
   plan: EditPlan,
-  { routerNames, routers: ownRouters }: Layout,
+  layout: Layout,
   outcomes: readonly [FlowOutcome, FlowOutcome],
   isShared: boolean,
 ): LossReport | null {
   const [{ sent, request }, after] = outcomes;
-  const isOwn = (router: string | null) => routerNames.includes(router ?? "");
-  const paths = plan.paths.map((entry) => ({
-    ...entry,
-    sets: entry.sets.filter(({ sources }) => sources.some(({ router }) => isOwn(router))),
-  }));
+  const { routerNames } = layout;
+  const paths = plan.paths.map((entry) => ({ ...entry, sets: selectOwnSets(layout, entry.sets) }));
   if (isNamedByPaths(paths, sent)) return "path";
-  // No path starts at a provider network, so a plan lists only the paths from the other networks of its router.
-  const [firstVm] = ownRouters.find((own) => own.providerAddresses?.includes(sent.source))?.vms ?? [];
-  if (firstVm?.addresses.some((source) => isNamedByPaths(paths, { ...sent, source })))
+  if (listStandIns(layout, sent).some((packet) => isNamedByPaths(paths, packet)))
     return "path from another network";
   const addresses = [sent.source, sent.destination, request?.source ?? ""];
   for (const { kind, effect, routers, items } of plan.impact) {
-    if (!routers.some(isOwn)) continue;
+    if (!routers.some((name) => routerNames.includes(name))) continue;
     const isRemovedRoute = kind.endsWith("-route") && effect === "removed";
     if (isRemovedRoute && items.some((item) => addresses.some((address) => mentionsPrefixOf(item, address))))
       return "route";
@@ -78,6 +77,32 @@ export function findLossReport(
       waiver !== undefined && (!isShared || routerNames.some((name) => text.includes(name))),
   );
   return refusal === undefined ? null : `refusal ${getRefusalCause(refusal)}`;
+}
+
+/**
+ * Checks whether a flow has both working and broken ECMP branches in each state. Any change can then move it to another
+ * branch, because ovn-northd and ovn-controller may renumber the branches.
+ */
+export function dependsOnHash(
+  states: readonly DeploymentState[],
+  layout: Layout,
+  sent: PacketHeader,
+): boolean {
+  return states.every((state) => {
+    const groups = analyzeReachability(state).groups.filter(({ verdict }) => verdict === "partly-broken");
+    const sets = selectOwnSets(layout, groups);
+    return [sent, ...listStandIns(layout, sent)].some((packet) => containsPath(sets, packet));
+  });
+}
+
+function selectOwnSets({ routerNames }: Layout, sets: readonly PathSet[]): PathSet[] {
+  return sets.filter(({ sources }) => sources.some(({ router }) => routerNames.includes(router ?? "")));
+}
+
+/** No path starts at a provider network, so the router's first VM stands in for a VM on such a network. */
+function listStandIns({ routers }: Layout, sent: PacketHeader): PacketHeader[] {
+  const [firstVm] = routers.find((router) => router.providerAddresses?.includes(sent.source))?.vms ?? [];
+  return firstVm?.addresses.map((source) => ({ ...sent, source })) ?? [];
 }
 
 /** Returns the code of an error's check, or else the kind of its waiver. */

@@ -19,7 +19,7 @@ import type { Bindings } from "./bindings.ts";
 import { describeBindings, listDifferingPorts, simulateSteps } from "./bindings.ts";
 import type { Change } from "./changes.ts";
 import { drawDrain, drawLayoutChanges } from "./changes.ts";
-import { describeOutcome, findLossReport, getRefusalCause, listFlows } from "./flows.ts";
+import { dependsOnHash, describeOutcome, findLossReport, getRefusalCause, listFlows } from "./flows.ts";
 import type { Layout, ZoneGateways } from "./layout.ts";
 import { listChassis } from "./layout.ts";
 import { generatePlatformLayout } from "./platform-layout.ts";
@@ -247,6 +247,11 @@ export class Trial {
       const [report] = results.flatMap(
         ({ plan }) => findLossReport(plan, layout, [before, after], isShared) ?? [],
       );
+      const states = observations.map(({ state }) => state);
+      if (report === undefined && dependsOnHash(states, layout, before.sent)) {
+        this.#counts.add("flows moved to an ECMP branch that was already broken");
+        return [];
+      }
       this.#counts.add(`flows lost: ${report ?? "unreported"}`);
       const name = `${flow.protocol} from ${flow.from} to ${flow.to}`;
       return report ? [] : `${name}: ${describeOutcome(before)}, but now ${describeOutcome(after)}`;
