@@ -40,7 +40,8 @@ export function describeOutcome({ works, failedAt, request }: FlowOutcome): stri
 }
 
 /** The way in which a plan reports a loss. */
-export type LossReport = "path" | "path from another network" | "route" | "nat" | `refusal ${string}`;
+export type LossReport =
+  "path" | "path from another network" | "warning" | "route" | "nat" | `refusal ${string}`;
 
 /**
  * Returns how a plan has reported the loss of a flow, or null if it has not. Layouts use the same addresses, so only
@@ -71,6 +72,11 @@ export function findLossReport(
     const translated = [sent.destination, request?.source, after.request?.source];
     if (kind === "nat" && items.some((item) => translated.includes(item.split(" ")[1]))) return "nat";
   }
+  // A drain is not refused for the loss of a router's own traffic. Its warning has no code.
+  const isWarned = plan.warnings.some(
+    ({ text }) => text.includes("lose its own traffic") && routerNames.some((name) => text.includes(name)),
+  );
+  if (isWarned) return "warning";
   // An error without a waiver is a precondition of the command, and does not predict a loss.
   const refusal = plan.errors.find(
     ({ waiver, text }) =>
