@@ -6,6 +6,7 @@ import { groupByKeys } from "#core/util/group-by";
 import { compareNatural } from "#core/util/natural-order";
 import type { Fix } from "#core/util/problem";
 import type { TraceObstacle } from "../trace/index.ts";
+import type { WithSimulated } from "./simulated-result.ts";
 
 /** All values of `PathVerdict`, from the most to the least severe. */
 export const PATH_VERDICTS = [
@@ -66,7 +67,7 @@ export interface PathSet {
 }
 
 /** The verdict of a set of paths. */
-export interface PathGroup extends PathSet {
+export interface PathGroup extends PathSet, WithSimulated<Pick<PathGroup, "verdict" | "causes">> {
   /**
    * The transit switches and routers to which the paths are attributed. These are the ones that both ends are
    * attached to. If the ends have none in common, those of either end are listed.

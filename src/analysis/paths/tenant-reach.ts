@@ -127,7 +127,7 @@ export const listStatusNames = memoizeByIdentity(
 
 /** Returns null if the configuration stops all requests. */
 function findLinkState(group: PathGroup): TenantLink["state"] | null {
-  if (deliversAny(group)) return "reachable";
+  if (deliversAny(group)) return group.simulated === undefined ? "reachable" : "unknown";
   if (group.isOneWay) return "one-way";
   return group.verdict === "broken" || group.verdict === "unknown" ? group.verdict : null;
 }

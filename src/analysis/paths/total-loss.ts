@@ -5,6 +5,7 @@ import { joinKey } from "#core/model/index";
 import { groupByKeys } from "#core/util/group-by";
 import type { PathCause, PathGroup, PathNetwork } from "./paths.ts";
 import { isFaultCause, isTraced, splitByRouter } from "./paths.ts";
+import { ignoreUnknownColumns } from "./simulated-result.ts";
 
 /**
  * Returns a test for whether a broken group of paths is part of a total loss. The paths from router A to
@@ -43,9 +44,10 @@ export function getDirectionKey(from: PathNetwork | undefined, to: PathNetwork |
 
 /**
  * Checks whether a group of paths delivers any traffic. A verdict describes the worst traffic of a path, so a
- * blocked or broken path can carry other traffic.
+ * blocked or broken path can carry other traffic. Unknown columns are ignored.
  */
-export function deliversAny({ verdict, crossings }: PathGroup): boolean {
+export function deliversAny(group: PathGroup): boolean {
+  const { verdict, crossings } = ignoreUnknownColumns(group);
   return verdict === "reachable" || verdict === "peer" || verdict === "partly-broken" || crossings.length > 0;
 }
 

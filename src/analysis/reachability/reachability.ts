@@ -31,6 +31,7 @@ import {
 import { omitIgnoredOptions } from "#deployment/state/ignored-options";
 import type { PathCause, PathGroup, PathVerdict, Reachability, ReachabilityChange } from "../paths/paths.ts";
 import { EFFECTS_BY_SEVERITY, getCauseKey, isLocalPath, isTraced, PATH_VERDICTS } from "../paths/paths.ts";
+import { ignoreUnknownColumns } from "../paths/simulated-result.ts";
 import { omitObservedFaults } from "../trace/index.ts";
 import { restrictBackendLosses } from "./backends.ts";
 import { selectComparedDomains } from "./compared-domains.ts";
@@ -83,9 +84,9 @@ export function* analyzeReachabilityInSteps(deployment: DeploymentState): Steps<
   return reachability;
 }
 
-/** Lists the paths that were traced. Only these are evidence for a finding or a refusal. */
+/** Lists the evidence for a finding or a refusal: the paths that were traced, as they are without unknown columns. */
 export function listTracedPaths(deployment: DeploymentState): PathGroup[] {
-  return analyzeReachability(deployment).groups.filter(isTraced);
+  return analyzeReachability(deployment).groups.filter(isTraced).map(ignoreUnknownColumns);
 }
 
 /** The checks, the topology and the plan of one state share the result. */
@@ -126,6 +127,9 @@ function buildPathGroup(
     causes: listCauses(published),
     crossings: [...collectCrossings(results).values()],
     ...(!startsAtPeer && results.some(isUnanswered) && { isOneWay: true }),
+    ...(results.some(({ unknownColumn }) => unknownColumn) && {
+      simulated: { verdict: getVerdict(results), causes: listCauses(results) },
+    }),
   };
 }
 
@@ -260,7 +264,8 @@ export function buildPrediction(states: ComparedStates, all: readonly ProbedPair
 /** Checks whether the probes have different results in two states, or were not traced to their end. */
 function mayDiffer({ results: [before, after] }: ProbedPaths): boolean {
   if (after?.some(({ causes }) => causes.some(({ cause }) => cause === "too-many-paths"))) return true;
-  return before?.map(getResultKey).join() !== after?.map(getResultKey).join();
+  const getKey = ({ unknownColumn: _, ...simulated }: ProbeResult) => getResultKey(simulated);
+  return before?.map(getKey).join() !== after?.map(getKey).join();
 }
 
 function findNewlyBrokenPaths(

@@ -1,6 +1,7 @@
 /** Saves the comparison of two states if their verdicts alone show that no traffic was lost. */
 
 import type { PathGroup, PathNetwork } from "#analysis/paths/paths";
+import { ignoreUnknownColumns } from "#analysis/paths/simulated-result";
 import { deliversAny } from "#analysis/paths/total-loss";
 import { joinKey } from "#core/model/index";
 import { isHostPrefix, parsePrefix, prefixContains } from "#core/net/prefix";
@@ -58,7 +59,8 @@ function hasNewSubnet(before: readonly PathGroup[], after: readonly PathGroup[])
     );
 }
 
-function deliversAll({ verdict }: PathGroup): boolean {
+function deliversAll(group: PathGroup): boolean {
+  const { verdict } = ignoreUnknownColumns(group);
   return verdict === "reachable" || verdict === "peer";
 }
 

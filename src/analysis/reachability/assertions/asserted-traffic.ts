@@ -150,9 +150,10 @@ function judgeRequiredRequest({ causes, works, usesPeer, unknownColumn }: ProbeR
     const causedBy = isFaultCause(certain) ? [getFaultId(certain), ...(certain.causedBy ?? [])] : [];
     return { state: "violated", reason: describeCause(certain), causedBy };
   }
-  const unknown = causes.find(({ verdict }) => verdict === "unknown") ?? unknownColumn;
+  const unknown = causes.find(({ verdict }) => verdict === "unknown");
   if (unknown !== undefined) return createUnknownOutcome(unknown);
-  return works && !usesPeer && causes.length === 0 ? SATISFIED : UNDECIDED;
+  if (!works || usesPeer || causes.length > 0) return UNDECIDED;
+  return unknownColumn ? { ...SATISFIED, unknownColumn } : SATISFIED;
 }
 
 /**
@@ -208,9 +209,8 @@ export function traceForbiddenTraffic(
           const isUnrelated = isTemplate && !branch.isGuess && target.exposure !== "open";
           if (isUnrelated) return SATISFIED;
           const outcome = judgeArrival(deployment, branch, target);
-          return isProved(outcome) && branch.unknownColumn
-            ? createUnknownOutcome(branch.unknownColumn)
-            : outcome;
+          const { unknownColumn } = branch;
+          return isProved(outcome) && unknownColumn ? { ...outcome, unknownColumn } : outcome;
         });
         const obstacles = branches.flatMap((branch) => branch.obstacles);
         return { outcome: selectWorstOutcome(outcomes) ?? UNDECIDED, obstacles };
@@ -322,11 +322,11 @@ function classifyRequests(
     const lookups: Lookup[] = [];
     const outcome = judge(source, destination, probe, lookups);
     return {
-      result: outcome.reason
+      result: outcome.reason || outcome.unknownColumn
         ? { trace: formatTraceArguments(source, destination, probe), ...outcome }
         : outcome,
       lookups: [{ domain: source.domain, lookups }],
-      getKey: () => outcome.state,
+      getKey: () => `${outcome.state} ${outcome.unknownColumn !== undefined}`,
     };
   };
   return [...groupByKeys(sources, ({ family }) => [family])].flatMap(([family, own]) => {

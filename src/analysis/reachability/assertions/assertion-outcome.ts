@@ -2,6 +2,7 @@
 
 import { describeCause } from "#analysis/paths/descriptions";
 import type { PathCause } from "#analysis/paths/paths";
+import type { WithSimulated } from "#analysis/paths/simulated-result";
 import type { FaultId } from "#core/model/diagnostics/faults";
 import type { RowRef } from "#core/model/index";
 
@@ -25,7 +26,9 @@ export const ASSERTION_STATES = [
 /** The result of an assertion. `ASSERTION_STATES` describes the values. */
 export type AssertionState = (typeof ASSERTION_STATES)[number];
 
-export interface AssertionOutcome {
+type UnknownCause = Pick<PathCause, "cause" | "zone" | "text" | "row">;
+
+export interface AssertionOutcome extends WithSimulated<Pick<AssertionOutcome, "state">> {
   readonly state: AssertionState;
   readonly reason?: string;
   /** For an unknown result, the row that prevents a decision. */
@@ -34,6 +37,8 @@ export interface AssertionOutcome {
   readonly trace?: readonly string[] | null;
   /** For a required path, the fault that stops it. See `Finding.causedBy`. */
   readonly causedBy?: readonly FaultId[];
+  /** @internal An unknown column on which a proof depends. `state` ignores it until `applyUnknownColumn`. */
+  readonly unknownColumn?: UnknownCause | undefined;
 }
 
 export const SATISFIED: AssertionOutcome = { state: "satisfied" };
@@ -44,18 +49,22 @@ export function isProved({ state }: AssertionOutcome): boolean {
   return state === "satisfied" || state === "obsolete";
 }
 
-export function createUnknownOutcome(
-  cause: Pick<PathCause, "cause" | "zone" | "text" | "row">,
-): AssertionOutcome {
+export function createUnknownOutcome(cause: UnknownCause): AssertionOutcome {
   const { zone, row } = cause;
   return { state: "unknown", reason: describeCause(cause), ...(row && { subject: { zone, row } }) };
 }
 
-/** Returns the first of the worst outcomes, or undefined for an empty list. */
+/** Makes the final outcome of an assertion unknown if its proof depends on an unknown column. */
+export function applyUnknownColumn({ unknownColumn, ...outcome }: AssertionOutcome): AssertionOutcome {
+  if (unknownColumn === undefined) return outcome;
+  return { ...outcome, ...createUnknownOutcome(unknownColumn), simulated: { state: outcome.state } };
+}
+
+/** Returns the first of the worst outcomes, or undefined for an empty list. A proof with an unknown column is worse. */
 export function selectWorstOutcome(outcomes: readonly AssertionOutcome[]): AssertionOutcome | undefined {
   for (const state of ASSERTION_STATES) {
-    const worst = outcomes.find((outcome) => outcome.state === state);
-    if (worst !== undefined) return worst;
+    const worst = outcomes.filter((outcome) => outcome.state === state);
+    if (worst.length > 0) return worst.find(({ unknownColumn }) => unknownColumn) ?? worst[0];
   }
   return undefined;
 }

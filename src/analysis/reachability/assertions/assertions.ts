@@ -24,7 +24,7 @@ import { isDefaultRouteBlock, selectAddresses } from "./asserted-networks.ts";
 import type { AssertedEnd } from "./asserted-traffic.ts";
 import { traceForbiddenTraffic, traceRequiredTraffic } from "./asserted-traffic.ts";
 import type { AssertionOutcome, AssertionState } from "./assertion-outcome.ts";
-import { isProved, SATISFIED, selectWorstOutcome, UNDECIDED } from "./assertion-outcome.ts";
+import { applyUnknownColumn, isProved, SATISFIED, selectWorstOutcome, UNDECIDED } from "./assertion-outcome.ts";
 import type { RouterLocation } from "./router-addresses.ts";
 
 /** The number of assertions in each state. */
@@ -59,7 +59,7 @@ function* evaluateStoredAssertions(deployment: DeploymentState): Steps<Assertion
       const outcome = evaluateAssertion(deployment, name, assertion);
       const isIsolated = assertion.expect === "unreachable" && isProved(outcome);
       results.push({
-        ...((isIsolated && findMirror(deployment, assertion.to)) || outcome),
+        ...((isIsolated && findMirror(deployment, assertion.to)) || applyUnknownColumn(outcome)),
         assertion,
         transitSwitch: { database: "icNb", table: "Transit_Switch", uuid, name },
         zone: listAssertedZones(assertion).find((zone) => deployment.loadedZones.has(zone)) ?? null,
@@ -127,6 +127,7 @@ function evaluateAssertion(
     const worst = selectWorstOutcome([...outcomes, decideSeparateDomains(deployment, domain)]) ?? UNDECIDED;
     if (worst.state !== "satisfied" || unattached === undefined) return worst;
     return {
+      ...worst,
       state: "obsolete",
       reason: `${unattached === from ? assertion.from : assertion.to} is not attached`,
     };

@@ -2,10 +2,13 @@
 
 import type { JsonObject, JsonValue } from "ovsdb-client-ts";
 import { isJsonObject } from "ovsdb-client-ts/internal";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { planChange } from "#operations/pipeline/index";
+import { listEditsBetween } from "#test/unit/operations/pipeline/state-edits";
+import { Follower, TIMEOUT_MS } from "../monitoring/follower.ts";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { evaluateAssertions } from "#analysis/reachability/assertions/assertions";
-import { analyzeReachability, compareReachability, traceTraffic } from "#analysis/reachability/index";
+import { analyzeReachability, compareReachability, listTracedPaths, traceTraffic } from "#analysis/reachability/index";
 import { isDatabaseDump } from "#deployment/state/database-dump";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
 import { DeploymentState } from "#deployment/state/deployment-state";
@@ -150,6 +153,64 @@ test.each<[string, string, Target, string, ...FixtureMutation[]]>([
     expect(states).toEqual([plain, extended]);
   },
 );
+
+const assertPath =
+  (expected: string): FixtureMutation =>
+  (fixture) =>
+    addAssertion(fixture, { expect: expected });
+const ISOLATED = [assertPath("unreachable"), addPolicies(2, { match: "ip4", action: "drop" })];
+const ROUTE_TO_VM = addRoutes(1, { ip_prefix: "10.0.2.0/25", nexthop: "10.0.1.10" });
+
+test.each<[string, string, FixtureMutation[], FixtureMutation]>([
+  ["loses a proof of isolation", "IC0654", ISOLATED, ROUTE_TO_VM],
+  ["violates a required assertion", "IC0651", [assertPath("reachable")], DROP_POLICY],
+  ["breaks a working path", "IC0412", [], DISABLE],
+])("a plan that %s is refused with %s despite a new column", async (_, code, initial, change) => {
+  const listErrors = async (target: Target | null) => {
+    const edits = listEditsBetween(extend(initial, null), extend([...initial, change], null));
+    const { errors } = await planChange(extend(initial, target), { edits });
+    return errors.map((error) => error.code);
+  };
+  const plain = await listErrors(null);
+  expect(plain).toContain(code);
+  expect(await listErrors("nb.NB_Global")).toEqual(plain);
+});
+
+test("a plan that keeps a proof of isolation is not refused because of a new column", async () => {
+  const unrelated = addRoutes(1, { ip_prefix: "10.9.0.0/24", nexthop: "discard" });
+  const edits = listEditsBetween(extend(ISOLATED, null), extend([...ISOLATED, unrelated], null));
+  expect((await planChange(extend(ISOLATED, "nb.NB_Global"), { edits })).errors).toEqual([]);
+});
+
+test.each([
+  ["both zones", 2],
+  ["a zone and a peer", 1],
+])("a baseline and the monitor report a closed path despite a new column, with %s", (_, zoneCount) => {
+  vi.useFakeTimers({ toFake: ["performance"] });
+  onTestFinished(() => void vi.useRealTimers());
+  const listLosses = (target: Target | null) => {
+    const build = (...changes: FixtureMutation[]) => {
+      const dumps = buildDumps(changes, target);
+      return new DeploymentState({ ...dumps, zones: dumps.zones.slice(0, zoneCount) });
+    };
+    const [baseline, closed] = [build(), build(DROP_POLICY)];
+    const direct = runChecks(closed, DOCTOR_CHECKS, { baseline }).findings;
+    const monitored = new Follower(baseline).change(closed).advance(TIMEOUT_MS).report.health.findings;
+    return [direct, monitored].map((findings) =>
+      findings.flatMap(({ code, severity, grade }) => (code === "IC0915" ? [] : `${code} ${severity} ${grade}`)),
+    );
+  };
+  const plain = listLosses(null);
+  for (const findings of plain) expect(findings).toContain("IC0655 error closed");
+  expect(listLosses("nb.NB_Global")).toEqual(plain);
+});
+
+test("the evidence for findings ignores a new column", () => {
+  const narrow = addPolicies(1, { match: "tcp.dst == 23", action: "drop" });
+  const list = (target: Target | null) => listTracedPaths(extend([narrow], target)).map(({ verdict }) => verdict);
+  expect(listVerdicts(extend([narrow], "nb.NB_Global"))).toContain("unknown");
+  expect(list("nb.NB_Global")).toEqual(list(null));
+});
 
 const NAT = addNb(1, "NAT", {
   _uuid: "nat",

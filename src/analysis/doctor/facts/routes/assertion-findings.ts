@@ -2,6 +2,7 @@ import { labelColumns } from "#analysis/doctor/identity/label-columns";
 import type { Finding } from "#analysis/fixes/finding";
 import { traceFix } from "#analysis/fixes/fixes";
 import type { ChangeFinding, ExcusableFinding, SimulatedChange } from "#analysis/fixes/simulated-change";
+import { ignoreUnknownColumns } from "#analysis/paths/simulated-result";
 import type { AssertionResult } from "#analysis/reachability/index";
 import {
   describeAssertionResult,
@@ -79,7 +80,10 @@ export function listAssertionTenants(deployment: DeploymentState, result: Assert
     .filter(({ transit }) => transit === result.transitSwitch.name);
 }
 
-/** Lists the claims of isolation that were proved before a change, and are unknown or undecided after it. */
+/**
+ * Lists the claims of isolation that were proved before a change, and are unknown or undecided after it. A claim that
+ * is unknown only because of an unknown column must keep the proof that it has without that column.
+ */
 const listLostProofs = memoizeByIdentity(({ unchanged, after }: SimulatedChange): AssertionResult[] => {
   const unproved = evaluateAssertions(after).filter(
     ({ assertion, state }) => assertion.expect === "unreachable" && ["unknown", "undecided"].includes(state),
@@ -87,10 +91,12 @@ const listLostProofs = memoizeByIdentity(({ unchanged, after }: SimulatedChange)
   // After most changes, no `unreachable` assertion is in doubt, so the state without the change need not be
   // evaluated.
   if (unproved.length === 0) return [];
-  const proved = new Set(
-    evaluateAssertions(unchanged).flatMap((result) => (isProved(result) ? result.key : [])),
-  );
-  return unproved.filter(({ key }) => proved.has(key));
+  const earlier = new Map(evaluateAssertions(unchanged).map((result) => [result.key, result]));
+  return unproved.filter((now) => {
+    const old = earlier.get(now.key);
+    if (old === undefined) return false;
+    return isProved(old) || (isProved(ignoreUnknownColumns(old)) && !isProved(ignoreUnknownColumns(now)));
+  });
 });
 
 /** Refuses a change for each proof of isolation that it invalidates. */
