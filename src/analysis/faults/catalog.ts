@@ -32,6 +32,7 @@ import {
   enableRowFixes,
   removeForcedSnatFixes,
   repairRouterLinkFixes,
+  restorePortTypeFixes,
   repairSwitchLinkFixes,
   resolveWithdrawalFixes,
   unpinRouterFixes,
@@ -104,7 +105,7 @@ export const FAULT_CATALOG: Readonly<Record<FaultKind, CatalogEntry>> = {
     subject: "tenant",
     code: "IC0650",
     text: "A router port is not connected to a switch.",
-    fix: null,
+    fix: restorePortTypeFixes,
   },
   "router-mac-missing": {
     verdict: "broken",

@@ -19,7 +19,7 @@ import {
 } from "#core/schema/keys/index";
 import type { LogicalRouterPort } from "#core/schema/nb";
 import type { Fix } from "#core/util/problem";
-import { findFormerSwitch } from "#deployment/domains/former-switches";
+import { findFormerSwitch, findMistypedSwitchPort } from "#deployment/domains/former-switches";
 import type { LoadedZone } from "#deployment/state/deployment-state";
 import { assignFirstGatewayFix } from "../fixes/automatic-fixes.ts";
 import {
@@ -195,6 +195,15 @@ export function repairRouterLinkFixes(zone: LoadedZone, subject: RowRef): Fix[] 
     ? icNbctlFix("tsp-del", subject.name)
     : nbctlFix(name, [nbCommand("lsp-del", [subject.name])]);
   return [attach, { ...remove, condition: "the router should stay detached instead" }];
+}
+
+/** Restores the type of the switch port that names a disconnected router port. Returns no fix without such a port. */
+export function restorePortTypeFixes({ name: zone, view }: LoadedZone, { uuid }: RowRef): Fix[] {
+  const routerPort = view.nb.Logical_Router_Port.get(uuid);
+  const port = routerPort && findMistypedSwitchPort(view, routerPort);
+  if (port === undefined) return [];
+  const fix = nbctlFix(zone, [nbCommand("lsp-set-type", [port.name, "router"])]);
+  return [addCondition(fix, "the router should be connected to this switch")];
 }
 
 /** Connects a port of type `switch` to a peer, or else pins it to a gateway. */

@@ -17,7 +17,8 @@ import { hostKey, hostKeys } from "#core/net/port-addresses";
 import { parseAddress } from "#core/net/prefix";
 import type { TransitSwitch } from "#core/schema/ic-nb";
 import type { PortBinding } from "#core/schema/ic-sb";
-import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
+import type { LogicalRouter, LogicalRouterPort, LogicalSwitchPort } from "#core/schema/nb";
+import { describeSwitchPort } from "#core/model/routing/router-link-faults";
 import { listImpliedSwitchNames } from "./port-naming.ts";
 
 /**
@@ -30,10 +31,30 @@ export function listDisconnectedGatewayPorts(view: ZoneView): LogicalRouterPort[
 
 export function isDisconnectedGatewayPort({ nbIndexes }: ZoneView, port: LogicalRouterPort): boolean {
   if (!hasGatewayChassis(port) || port.peer !== null) return false;
-  // The controller makes a port remote if its declared chassis is not local. Other checks report that.
-  return !nbIndexes.switchPortByRouterPort
-    .find(port.name)
-    .some(({ type }) => type === "router" || type === "remote");
+  return !nbIndexes.switchPortByRouterPort.find(port.name).some(isRouterLink);
+}
+
+/** The controller makes a port remote if its declared chassis is not local. Other checks report that. */
+function isRouterLink({ type }: LogicalSwitchPort): boolean {
+  return type === "router" || type === "remote";
+}
+
+/** Returns the switch port that names a router port, and would connect it if it had the type `router`. */
+export function findMistypedSwitchPort(
+  { nbIndexes }: ZoneView,
+  port: LogicalRouterPort,
+): LogicalSwitchPort | undefined {
+  const named = nbIndexes.switchPortByRouterPort.find(port.name);
+  return port.peer === null && !named.some(isRouterLink) ? named[0] : undefined;
+}
+
+/** Describes a router port that is connected to neither a switch nor a peer. */
+export function describeDisconnectedPort(view: ZoneView, router: LogicalRouter, port: LogicalRouterPort): string {
+  const subject = `port ${port.name} of router ${router.name}`;
+  const mistyped = findMistypedSwitchPort(view, port);
+  if (mistyped === undefined) return `${subject} is not connected to a switch`;
+  const type = mistyped.type === "" ? "no type" : `the type ${mistyped.type}`;
+  return `${describeSwitchPort(view, mistyped)} has ${type}, but needs the type router to connect ${subject}`;
 }
 
 /**

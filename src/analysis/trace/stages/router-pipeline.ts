@@ -35,6 +35,7 @@ import type { LogicalRouter, LogicalRouterPort, LogicalRouterStaticRoute } from 
 import type { Chassis } from "#core/schema/sb";
 import { compareNatural } from "#core/util/natural-order";
 import { listDisabledFaults } from "#deployment/ports/port-faults";
+import { describeDisconnectedPort } from "#deployment/domains/former-switches";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { locateGatewayPort, recordChassisSettings } from "../state/chassis-dependencies.ts";
 import { recordLookup } from "../state/lookups.ts";
@@ -353,7 +354,7 @@ function leaveRouterPort(
   if (crossed?.port !== undefined)
     return leaveRouterPort(deployment, crossed.trace, router, crossed.port, nexthop);
   if (crossed !== null) return endTrace(crossed.trace);
-  const text = `port ${port.name} of router ${router.name} is not connected to a switch`;
+  const text = describeDisconnectedPort(view, router, port);
   return endTrace(addObstacle(trace, { cause: "no-switch-port", text, row: routerPortRef(port) }));
 }
 

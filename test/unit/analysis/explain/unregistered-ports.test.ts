@@ -1,5 +1,6 @@
 // Tests that the reason for an unregistered port is the reconciler's, and that only the port's zone is blamed.
 import { expect, test } from "vitest";
+import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { explainRoute } from "#analysis/explain/index";
 import { computeStatus } from "#analysis/status/status";
 import { listUnpublishedChanges } from "#deployment/gateways/port-copies";
@@ -71,6 +72,25 @@ test.each(REFUSALS)("a port that is refused with %s fails no other zone (case %#
   // A withdrawn port counts against its router instead of its zone.
   const expected = reason === "port-withdrawn" ? [] : ["az2"];
   expect(zones.filter(({ state }) => state === "failed").map(({ zone }) => zone)).toEqual(expected);
+});
+
+test.each([
+  ["before the controller removes it from IC-SB", () => {}],
+  ["after the controller has removed it", unregister],
+])("a port without a type is reported with the command that restores it, %s", (_, mutate) => {
+  const clearType = setSwitchPort(2, "ts1-az2", { type: "" });
+  const state = new DeploymentState(combine(mutate, clearType)(createDeploymentWithVms()).dumps);
+  const { findings } = runChecks(state, DOCTOR_CHECKS);
+  expect(findings.map(({ code }) => code)).not.toContain("IC0421");
+  expect(findings.filter(({ code }) => code === "IC0414")).toMatchObject([
+    {
+      zone: "az2",
+      text: expect.stringMatching(/ts1-az2.* type/),
+      faults: expect.arrayContaining([expect.stringMatching(/^port-type-not-exchanged az2 /)]),
+      fix: [{ argv: ["ovn-nbctl", "lsp-set-type", "ts1-az2", "router"] }],
+    },
+  ]);
+  expect(computeStatus(state).zones.find(({ zone }) => zone === "az2")?.code).toBe("IC0414");
 });
 
 test("the fault of an unpublished port has the refusal as its first cause", () => {

@@ -1,4 +1,5 @@
 import { defineCheck } from "#analysis/doctor/model/check";
+import { restorePortTypeFixes } from "#analysis/faults/fault-fixes";
 import { attachFix, detachFix, icNbctlFix, nbctlFix } from "#analysis/fixes/fixes";
 import { nbCommand } from "#analysis/fixes/nb-writes";
 import type { ExcusableFinding, SimulatedChange } from "#analysis/fixes/simulated-change";
@@ -9,7 +10,9 @@ import { PORT_ROUTER_KEY } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import type { Fix } from "#core/util/problem";
 import {
+  describeDisconnectedPort,
   findFormerSwitch,
+  findMistypedSwitchPort,
   isDisconnectedGatewayPort,
   listBindingsInSubnet,
   listDisconnectedGatewayPorts,
@@ -27,7 +30,7 @@ import {
 import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
 import { isLoaded } from "#deployment/state/deployment-state";
 
-/** Reports the router ports that remain after a transit switch or its switch port was deleted. */
+/** Reports the router ports that remain after a transit switch or its switch port was deleted or got another type. */
 export const zoneWithoutPort = defineCheck({
   code: "IC0414",
   name: "zone-without-port",
@@ -53,6 +56,7 @@ export const zoneWithoutPort = defineCheck({
     const transitPorts = listZoneTransitPorts(deployment, zone);
     for (const port of ports) {
       const router = view.nbIndexes.routerByPort.get(port._uuid);
+      const mistyped = findMistypedSwitchPort(view, port);
       const transitSwitch = findFormerSwitch(view, port);
       const bindings =
         transitSwitch === undefined
@@ -94,11 +98,16 @@ export const zoneWithoutPort = defineCheck({
         zone: name,
         severity: isCutOff || losesRouters ? "error" : "warning",
         text:
-          `port ${port.name} of router ${router.name} is not connected to a switch` +
+          describeDisconnectedPort(view, router, port) +
           (isCutOff ? ", so the router cannot reach other zones" : effect),
         rows: [routerPortRef(port)],
-        faults: [createFaultId("no-switch-port", name, port._uuid)],
-        fix: suggestFixes(zone, router, port, transitSwitch),
+        faults: [
+          createFaultId("no-switch-port", name, port._uuid),
+          ...(mistyped ? [createFaultId("port-type-not-exchanged", name, mistyped._uuid)] : []),
+        ],
+        fix: mistyped
+          ? restorePortTypeFixes(zone, routerPortRef(port))
+          : suggestFixes(zone, router, port, transitSwitch),
       };
     }
   },
