@@ -14,6 +14,7 @@ import {
   versionHasBehavior,
 } from "#core/model/releases/releases";
 import { findPolicySkip } from "#core/model/routing/policies";
+import { isLoadBalancerOrigin } from "#core/model/tables/southbound-enumerations";
 import { isPortInEveryZone } from "#core/model/transit/transit-ports";
 import type { Route } from "#core/schema/ic-sb";
 import { LEARN_LB_OPTION, VXLAN_MODE_KEY } from "#core/schema/keys/index";
@@ -166,7 +167,7 @@ const checkLoadBalancerRoutes: CompatibilityRule = (zone, release) => {
   const { installed = release } = release;
   const option = LEARN_LB_OPTION.name;
   if (installed.has("load-balancer-routes") !== false || LEARN_LB_OPTION.get(view)) return null;
-  const { size } = new Set(listLearnedSources(view).filter(({ origin }) => origin === "loadbalancer"));
+  const { size } = new Set(listLearnedSources(view).filter(({ origin }) => isLoadBalancerOrigin(origin)));
   if (size === 0) return null;
   return {
     harm: release.has("load-balancer-routes") ? "expected" : "possible",

@@ -8,6 +8,7 @@ import {
 } from "#core/model/gateways/gateways";
 import type { RowRef } from "#core/model/index";
 import { hasGatewayChassis, listLoadBalancers, listTransitPorts, routerRef } from "#core/model/index";
+import { isConnectedOrigin } from "#core/model/tables/southbound-enumerations";
 import { findPeerRouterPort, findPeerSwitchPort } from "#core/model/workloads/switch-ports";
 import { parseAddress, parsePrefix, prefixContains } from "#core/net/prefix";
 import {
@@ -235,7 +236,7 @@ export function withdrawUplinkFixes(zone: LoadedZone, { uuid }: RowRef): Fix[] {
   const router = view.nb.Logical_Router.index("nat").get(uuid);
   if (address === null || router === undefined) return [];
   return view.icSbIndexes.routeByZone.find(view.zone).flatMap((route) => {
-    const prefix = route.origin === "connected" ? parsePrefix(route.ip_prefix) : null;
+    const prefix = isConnectedOrigin(route.origin) ? parsePrefix(route.ip_prefix) : null;
     if (prefix === null || !prefixContains(prefix, address)) return [];
     if (listTransitPorts(view, router, route.transit_switch).length === 0) return [];
     return denyRouteFixes(zone, router, route._uuid, route.ip_prefix);

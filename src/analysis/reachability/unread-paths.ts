@@ -5,6 +5,7 @@
  */
 
 import { joinKey } from "#core/model/index";
+import { isConnectedOrigin } from "#core/model/tables/southbound-enumerations";
 import { parseNetwork } from "#core/net/prefix";
 import { PORT_ROUTER_KEY } from "#core/schema/keys/index";
 import { groupByKeys } from "#core/util/group-by";
@@ -99,7 +100,8 @@ function inferEnds({ deployment, domain }: DomainState, known: readonly EndGroup
     const { zone, key, origin, ports } = network;
     const prefix = parseNetwork(key);
     // A zone can advertise its route back to a network of another zone.
-    if (prefix === null || !isRoutable({ prefix }) || (origin !== "connected" && local.has(key))) return [];
+    if (prefix === null || !isRoutable({ prefix }) || (!isConnectedOrigin(origin) && local.has(key)))
+      return [];
     const kind = origin !== null || traced.has(joinKey(zone, key)) ? "advertised" : "routed";
     const router = PORT_ROUTER_KEY.get(ports[0]);
     const end = { kind, zone, router, family: prefix.family, isSource: prefix.length > 0 } as const;

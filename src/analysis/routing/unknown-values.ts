@@ -13,8 +13,11 @@ import {
   memoizePerPass,
   SCHEMAS,
 } from "#core/model/index";
+import { isNewerThanTable } from "#core/model/releases/releases";
 import { isKnownPortType } from "#core/model/tables/enumerations";
+import { isKnownOrigin } from "#core/model/tables/southbound-enumerations";
 import { listSwitchPorts } from "#core/model/workloads/switch-ports";
+import { ORIGIN_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalSwitch } from "#core/schema/nb";
 import { listSwitchAcls } from "./switch-acls.ts";
 import { listServiceMonitors, toRowRef } from "./unknown-columns.ts";
@@ -41,6 +44,7 @@ export const findUnknownValue = memoizePerPass((view: ZoneView, owner: LogicalSw
         find("nb", "QoS", () => nb.QoS.follow(owner.qos_rules)))
       : (find("nb", "NAT", () => nb.NAT.follow(owner.nat)) ??
         find("nb", "Logical_Router_Static_Route", () => listRoutes(owner)) ??
+        findUnknownOrigin(view, owner) ??
         find("nb", "BFD", () => nb.BFD.follow(listRoutes(owner).flatMap(({ bfd }) => bfd ?? []))));
   return (
     own ??
@@ -50,6 +54,20 @@ export const findUnknownValue = memoizePerPass((view: ZoneView, owner: LogicalSw
     )
   );
 });
+
+/** The controller copies the origin of an IC-SB route to an option, from which a newer ovn-northd can derive a priority. */
+function findUnknownOrigin(view: ZoneView, router: LogicalRouter): UnknownValue | null {
+  if (!isNewerThanTable(view)) return null;
+  for (const route of listStaticRoutes(view, router)) {
+    const origin = ORIGIN_OPTION.get(route);
+    if (origin && !isKnownOrigin(origin))
+      return {
+        row: toRowRef("nb", "Logical_Router_Static_Route", route),
+        setting: `options:${ORIGIN_OPTION.name}=${origin}`,
+      };
+  }
+  return null;
+}
 
 /** Returns a port of a switch that has an unknown type. */
 export const findPortOfUnknownType = memoizePerPass((view: ZoneView, ls: LogicalSwitch) =>

@@ -18,6 +18,7 @@ import {
 } from "#core/model/gateways/gateways";
 import { hasGatewayChassis } from "#core/model/index";
 import type { FaultZone } from "#core/model/routing/router-link-faults";
+import { isRouterPortType } from "#core/model/tables/southbound-enumerations";
 import { isPortInEveryZone } from "#core/model/transit/transit-ports";
 import type { PortBinding } from "#core/schema/ic-sb";
 import type { LogicalRouterPort, LogicalSwitchPort } from "#core/schema/nb";
@@ -282,7 +283,7 @@ function judgeAttachedZones(
   const port = binding.logical_port;
   // The listed port is only the peer router port of a transit router port. Other zones do not depend on its
   // gateways.
-  if (binding.type === "transit-router-port" && name !== port) return null;
+  if (isRouterPortType(binding.type) && name !== port) return null;
   const zones = listAttachedZones(deployment, binding.transit_switch);
   for (const zone of zones) {
     if (zone === own || !isLoaded(zone)) continue;

@@ -24,3 +24,9 @@ export function decide<
   // The cast is safe because `cases` has the key.
   return cases[(Object.hasOwn(cases, value) ? value : "unknown") as keyof C];
 }
+
+/** Returns a value for a write to another database, whose server rejects the values that its schema lacks. */
+export function copyValue<T extends string | null>(value: T) {
+  // The cast only removes `Enumerated`.
+  return value as unknown as T extends string ? KnownValue<T> : null;
+}

@@ -12,13 +12,13 @@ import {
   networkKey,
 } from "#core/model/index";
 import { isOnPortNetwork } from "#core/model/routing/next-hops";
+import { describeSwitchPort } from "#core/model/routing/router-link-faults";
 import { findTransitSwitchOfRouterPort } from "#core/model/transit/transit-ports";
 import { hostKey, hostKeys } from "#core/net/port-addresses";
 import { parseAddress } from "#core/net/prefix";
 import type { TransitSwitch } from "#core/schema/ic-nb";
 import type { PortBinding } from "#core/schema/ic-sb";
 import type { LogicalRouter, LogicalRouterPort, LogicalSwitchPort } from "#core/schema/nb";
-import { describeSwitchPort } from "#core/model/routing/router-link-faults";
 import { listImpliedSwitchNames } from "./port-naming.ts";
 
 /**
@@ -49,7 +49,11 @@ export function findMistypedSwitchPort(
 }
 
 /** Describes a router port that is connected to neither a switch nor a peer. */
-export function describeDisconnectedPort(view: ZoneView, router: LogicalRouter, port: LogicalRouterPort): string {
+export function describeDisconnectedPort(
+  view: ZoneView,
+  router: LogicalRouter,
+  port: LogicalRouterPort,
+): string {
   const subject = `port ${port.name} of router ${router.name}`;
   const mistyped = findMistypedSwitchPort(view, port);
   if (mistyped === undefined) return `${subject} is not connected to a switch`;

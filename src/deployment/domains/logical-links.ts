@@ -6,7 +6,9 @@
  * `external_ids:router-id` link their transit switches. Every link is found from both of its ends, even if only
  * one end names the other. A withdrawn port is not a link, because it belongs to a switch that no longer exists.
  */
+
 import { defineIndexes } from "#core/model/index";
+import { isRouterPortType } from "#core/model/tables/southbound-enumerations";
 import { findPeerRouterPort, hasLocalnetPort } from "#core/model/workloads/switch-ports";
 import type { PortBinding } from "#core/schema/ic-sb";
 import {
@@ -174,7 +176,7 @@ function sortByName<R extends { readonly name: string }>(rows: R[]): R[] {
 
 /** Returns the parent of an IC-SB port. The column `transit_switch` also holds the names of transit routers. */
 function toTransitNode({ type, transit_switch: name }: PortBinding): TransitNode {
-  return { kind: type === "transit-router-port" ? "transit-router" : "transit-switch", name };
+  return { kind: isRouterPortType(type) ? "transit-router" : "transit-switch", name };
 }
 
 function toRouterNode({ name: zone }: LoadedZone, row: LogicalRouter): RouterNode | TransitNode {

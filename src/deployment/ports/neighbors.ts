@@ -9,6 +9,7 @@ import {
   isOnPortNetwork,
   resolveNexthop,
 } from "#core/model/routing/next-hops";
+import { isLoadBalancerOrigin } from "#core/model/tables/southbound-enumerations";
 import { findPeerRouterPort, listPortAddresses, listSwitchPorts } from "#core/model/workloads/switch-ports";
 import { hostKey, hostKeys, isMacKey } from "#core/net/port-addresses";
 import type { Address } from "#core/net/prefix";
@@ -197,7 +198,7 @@ function advertisesVip(view: ZoneView, { name }: LogicalSwitchPort, key: string)
   const binding = view.icSbIndexes.portByName.get(name);
   if (binding === undefined) return false;
   return findIcRoutesOnSwitch(view, binding.transit_switch, networkKey(key)).some(
-    (route) => route.origin === "loadbalancer" && findAdvertisingPort(view, route) === binding,
+    (route) => isLoadBalancerOrigin(route.origin) && findAdvertisingPort(view, route) === binding,
   );
 }
 

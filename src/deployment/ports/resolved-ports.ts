@@ -4,12 +4,14 @@
  * The facts about one port are spread over four databases. This module joins them by name, through indexes, so
  * the cost of resolving a port does not depend on the size of the deployment.
  */
+
 import type { Uuid } from "ovsdb-client-ts";
 import { findBoundChassis, findRequestedChassis, getPinnedChassis } from "#core/model/gateways/chassis";
 import { hasGatewayChassis } from "#core/model/gateways/gateway-ports";
 import { findActiveGateway } from "#core/model/gateways/gateways";
 import type { ZoneView } from "#core/model/index";
 import { listRouterPorts } from "#core/model/index";
+import { isRouterPortType } from "#core/model/tables/southbound-enumerations";
 import { findMarkedTransitSwitch, isOnTransitSwitch } from "#core/model/transit/transit-ports";
 import type { TransitRouterPort, TransitSwitchPort } from "#core/schema/ic-nb";
 import type { PortBinding } from "#core/schema/ic-sb";
@@ -261,7 +263,7 @@ function resolvePort(
   const isOnTransitRouter =
     binding === undefined
       ? (found?.isOnTransitRouter ?? ic.icNbIndexes.transitRouterPortByName.has(name))
-      : binding.type === "transit-router-port";
+      : isRouterPortType(binding.type);
   // An outdated or forged row in IC-SB can have the name of a port that is connected elsewhere.
   const isConnected =
     found?.isOnTransitRouter === isOnTransitRouter &&

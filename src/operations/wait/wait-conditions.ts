@@ -4,6 +4,7 @@ import type { OvsdbClient } from "ovsdb-client-ts";
 import type { IcClients } from "#core/connection/connection-pool";
 import type { Schemas } from "#core/model/index";
 import { findRoutersByName, getNeutronRouterName, isAggregateRoute, networkKey } from "#core/model/index";
+import { isRouterPortType } from "#core/model/tables/southbound-enumerations";
 import { listLocalNames } from "#core/util/local-names";
 
 export interface WaitResult {
@@ -119,7 +120,7 @@ export function portBoundCondition({ icSb }: IcClients, port: string): WaitCondi
     if (row === undefined) return missingResult(`port ${port} not found in IC-SB`);
     // A transit router port has no gateway. The port counts as bound as soon as its IC-SB row exists, because
     // the row is created by the zone that contains the port's chassis.
-    if (row.type === "transit-router-port")
+    if (isRouterPortType(row.type))
       return reachedResult(`transit router port ${port} is registered in IC-SB`);
     return row.gateway === ""
       ? missingResult(`port ${port} is not bound to a gateway`)

@@ -1,10 +1,5 @@
-import { spawnSync } from "node:child_process";
-import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { expect, it, onTestFinished } from "vitest";
-
-const ROOT = join(import.meta.dirname, "../../..");
+import { expect, it } from "vitest";
+import { listReportedLines } from "#test/harness/lint-plugin";
 
 const REJECTED = [
   'ls.other_config.get("interconn-ts");',
@@ -24,22 +19,6 @@ const ACCEPTED = [
   'schema.tables.get("Route");',
 ];
 
-/** Runs only the plugin, and returns the lines that it reports. */
-function listReportedLines(lines: readonly string[]): (string | undefined)[] {
-  const directory = mkdtempSync(join(tmpdir(), "no-literal-keys-"));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
-  const config = { plugins: ["plugin.grit"], linter: { rules: { preset: "none" } } };
-  copyFileSync(join(ROOT, "scripts/lint/no-literal-keys.grit"), join(directory, "plugin.grit"));
-  writeFileSync(join(directory, "biome.json"), JSON.stringify(config));
-  writeFileSync(join(directory, "input.ts"), lines.join("\n"));
-  const argv = ["lint", "--reporter=github", "input.ts"];
-  const { stdout } = spawnSync(join(ROOT, "node_modules/.bin/biome"), argv, {
-    cwd: directory,
-    encoding: "utf8",
-  });
-  return [...stdout.matchAll(/,line=(\d+),.*Declare the key/g)].map(([, line]) => lines[Number(line) - 1]);
-}
-
 it("rejects a literal key of a map column, and accepts a declared or computed key", () => {
-  expect(listReportedLines([...REJECTED, ...ACCEPTED])).toEqual(REJECTED);
+  expect(listReportedLines("no-literal-keys", [...REJECTED, ...ACCEPTED])).toEqual(REJECTED);
 });

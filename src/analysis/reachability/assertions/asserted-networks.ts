@@ -4,6 +4,7 @@ import { getEdgeNetworks } from "#analysis/routing/edge-networks";
 import { hasTransitPort } from "#analysis/routing/transit-routes";
 import { joinKey, listRouterPorts, memoizeByIdentity } from "#core/model/index";
 import { isExternalPort } from "#core/model/routing/next-hops";
+import { isConnectedOrigin } from "#core/model/tables/southbound-enumerations";
 import type { Assertion } from "#core/model/transit/assertions";
 import type { Prefix } from "#core/net/prefix";
 import {
@@ -168,7 +169,7 @@ function isSharedUplink(
   { domain, zone }: RouterLocation,
   namesakes: readonly AddressBlock[],
 ): boolean {
-  if (namesakes.some(({ network }) => network.kind === "external" || network.peer?.origin === "connected"))
+  if (namesakes.some(({ network }) => network.kind === "external" || isConnectedOrigin(network.peer?.origin)))
     return true;
   const sharing = groupExternalNetworks(domain).get(joinKey(zone, block.network.key)) ?? [];
   return isUplink(block) && sharing.some(({ owner }) => owner?.router !== block.network.owner?.router);

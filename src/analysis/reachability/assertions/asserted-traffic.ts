@@ -322,9 +322,10 @@ function classifyRequests(
     const lookups: Lookup[] = [];
     const outcome = judge(source, destination, probe, lookups);
     return {
-      result: outcome.reason || outcome.unknownColumn
-        ? { trace: formatTraceArguments(source, destination, probe), ...outcome }
-        : outcome,
+      result:
+        outcome.reason || outcome.unknownColumn
+          ? { trace: formatTraceArguments(source, destination, probe), ...outcome }
+          : outcome,
       lookups: [{ domain: source.domain, lookups }],
       getKey: () => `${outcome.state} ${outcome.unknownColumn !== undefined}`,
     };

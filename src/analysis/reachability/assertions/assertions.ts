@@ -24,7 +24,13 @@ import { isDefaultRouteBlock, selectAddresses } from "./asserted-networks.ts";
 import type { AssertedEnd } from "./asserted-traffic.ts";
 import { traceForbiddenTraffic, traceRequiredTraffic } from "./asserted-traffic.ts";
 import type { AssertionOutcome, AssertionState } from "./assertion-outcome.ts";
-import { applyUnknownColumn, isProved, SATISFIED, selectWorstOutcome, UNDECIDED } from "./assertion-outcome.ts";
+import {
+  applyUnknownColumn,
+  isProved,
+  SATISFIED,
+  selectWorstOutcome,
+  UNDECIDED,
+} from "./assertion-outcome.ts";
 import type { RouterLocation } from "./router-addresses.ts";
 
 /** The number of assertions in each state. */

@@ -9,6 +9,7 @@ import {
   getRouterAddresses,
 } from "#core/model/routing/next-hops";
 import { matchesDestination } from "#core/model/tables/enumerations";
+import { isConnectedOrigin } from "#core/model/tables/southbound-enumerations";
 import { isOnTransitSwitch } from "#core/model/transit/transit-ports";
 import { findPeerRouterPort, listSwitchPorts } from "#core/model/workloads/switch-ports";
 import type { Prefix } from "#core/net/prefix";
@@ -130,7 +131,7 @@ function listPeerEntries(location: RouterLocation): PrefixEntry[] {
   return listPeerNetworks(deployment, domain).flatMap((peer): PrefixEntry[] => {
     const prefix = peer.zone === location.zone ? parseNetwork(peer.key) : null;
     if (prefix === null) return [];
-    const kind = peer.origin === "connected" ? "connected" : "routed";
+    const kind = isConnectedOrigin(peer.origin) ? "connected" : "routed";
     const network = { ...createNetwork(location, prefix), peer, kind } as const;
     return [[prefix, { role: "hosts", network, port: undefined }]];
   });

@@ -17,6 +17,7 @@ import {
 } from "#core/model/index";
 import { getRouterAddresses, isExternalPort, isOnPortNetwork } from "#core/model/routing/next-hops";
 import { getTracedProtocol, matchesDestination, translatesOnlySource } from "#core/model/tables/enumerations";
+import { isConnectedOrigin, isStaticOrigin } from "#core/model/tables/southbound-enumerations";
 import { isOnTransitSwitch } from "#core/model/transit/transit-ports";
 import { hostKey } from "#core/net/port-addresses";
 import type { Prefix } from "#core/net/prefix";
@@ -286,12 +287,12 @@ function listNetworks(
   const ofPeers = listPeerNetworks(domain.deployment, domain.domain).flatMap((peer): NetworkState[] => {
     const { zone, key, origin } = peer;
     const prefix = parseNetwork(key);
-    const kind = origin === "connected" ? "connected" : "routed";
+    const kind = isConnectedOrigin(origin) ? "connected" : "routed";
     // A peer can advertise its route back to a network of the configured zones, or to the range of their VIPs.
     if (prefix === null || (kind === "routed" && ownKeys.has(key))) return [];
     const isCovered = (network: { prefix: Prefix }) => prefixContains(prefix, network.prefix);
     const leadsBack =
-      origin === "static" &&
+      isStaticOrigin(origin) &&
       prefix.length > 0 &&
       (services.some(isCovered) || translated.some(isCovered)) &&
       !connected.some(isCovered);
@@ -456,7 +457,7 @@ export function listServices(domain: DomainState, owner: DomainRouter): NetworkS
     if (prefix === null || traceable.length === 0) return [];
     const usable = traceable.filter(({ isIdle }) => !isIdle);
     const services = usable.flatMap(({ port, protocol }): TraceService[] =>
-      port === null ? [] : [{ protocol: protocol ?? "tcp", port }],
+      port === null || protocol === null ? [] : [{ protocol, port }],
     );
     return [
       {

@@ -58,7 +58,7 @@ export function selectServices(
     const service = decodeService(first);
     return (
       protocol === undefined ||
-      (protocol === (service?.protocol ?? "icmp") && (port === undefined || port === service?.port))
+      (protocol === (service ? service.protocol : "icmp") && (port === undefined || port === service?.port))
     );
   });
   return space.fromIntervals("service", services);

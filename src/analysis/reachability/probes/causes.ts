@@ -15,6 +15,7 @@ import { createFaultId, createLagId } from "#core/model/diagnostics/faults";
 import { listRouterPorts } from "#core/model/gateways/gateway-ports";
 import { isLearnedRoute, listOwnStaticRoutes, STATIC_ROUTES_BY_NETWORK } from "#core/model/index";
 import { matchesDestination } from "#core/model/tables/enumerations";
+import { isConnectedOrigin } from "#core/model/tables/southbound-enumerations";
 import { isOnTransitSwitch } from "#core/model/transit/transit-ports";
 import { formatPrefix, parsePrefix, prefixContains } from "#core/net/prefix";
 import { describeRejection } from "#core/sync/reconcilers/index";
@@ -165,7 +166,7 @@ function routesToPeerNat({ zone, row }: TraceObstacle, { domain, peer }: Located
   if (holder === undefined || peer === undefined) return false;
   const { view, router } = holder;
   return listPeerNetworks(domain.deployment, domain.domain)
-    .filter((other) => other.zone === peer.zone && other.key !== peer.key && other.origin !== "connected")
+    .filter((other) => other.zone === peer.zone && other.key !== peer.key && !isConnectedOrigin(other.origin))
     .flatMap(({ key }) => parsePrefix(key) ?? [])
     .flatMap((prefix) => lookupCoveringRoutes(view, router, prefix, ""))
     .some(({ port }) => isOnTransitSwitch(view, port));

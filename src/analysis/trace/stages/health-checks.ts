@@ -4,6 +4,7 @@ import type { ZoneView } from "#core/model/index";
 import { memoizeByIdentity } from "#core/model/index";
 import { hasBehavior } from "#core/model/releases/releases";
 import { getTracedProtocol } from "#core/model/tables/enumerations";
+import { getProbeProtocol, isMonitorOnline } from "#core/model/tables/southbound-enumerations";
 import { hostKey } from "#core/net/port-addresses";
 import { parsePortMapping } from "#core/net/port-mappings";
 import { formatAddress } from "#core/net/prefix";
@@ -26,9 +27,7 @@ export function findPassingBackends(
   const check = findHealthCheck(view, loadBalancer, vip);
   if (check === undefined) return null;
   const probed = listBackendMonitors(view, loadBalancer, vip).filter(({ monitors }) => monitors.length > 0);
-  const online = probed.filter(({ monitors }) =>
-    monitors.some(({ status }) => (status ?? "online") === "online"),
-  );
+  const online = probed.filter(({ monitors }) => monitors.some(isMonitorOnline));
   const failsOpen =
     online.length === 0 && FAIL_OPEN_OPTION.get(check) && hasBehavior(view, "health-check-fails-open");
   return new Set((failsOpen ? probed : online).map(({ backend }) => backend));
@@ -62,13 +61,13 @@ function listMonitors(view: ZoneView, loadBalancer: LoadBalancer, backend: strin
   const text = getPortMappings(loadBalancer).get(ip)?.[0]?.[1] ?? "";
   const mapping = parsePortMapping(text, hasBehavior(view, "health-check-port"));
   if (mapping === null) return [];
-  const probeProtocol = mapping.probeProtocol ?? loadBalancer.protocol ?? "tcp";
+  const probeProtocol = mapping.probeProtocol ?? getTracedProtocol(loadBalancer.protocol);
   return view.sb.Service_Monitor.indexBy(
     "logical port and endpoint",
     (monitor) => `${monitor.logical_port} ${toIpKey(monitor.ip)} ${monitor.port}`,
   )
     .find(`${mapping.logicalPort} ${ip} ${mapping.probePort ?? parseVipPort(backend) ?? 0}`)
-    .filter(({ protocol }) => (protocol ?? "tcp") === probeProtocol);
+    .filter((monitor) => getProbeProtocol(monitor) === probeProtocol);
 }
 
 const getPortMappings = memoizeByIdentity(({ ip_port_mappings }: LoadBalancer) =>

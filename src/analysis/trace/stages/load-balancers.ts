@@ -83,7 +83,8 @@ function lookupEndpoints(
   const candidates = index.get(formatAddress(kind === "vips" ? packet.destination : packet.source)) ?? [];
   return candidates.filter(
     ({ loadBalancer, port }) =>
-      port === null || (service?.port === port && service.protocol === (loadBalancer.protocol ?? "tcp")),
+      port === null ||
+      (service?.port === port && service.protocol === getTracedProtocol(loadBalancer.protocol)),
   );
 }
 

@@ -18,6 +18,7 @@ import {
 } from "#core/model/index";
 import { DISCARD_NEXTHOP, describeIgnoredRoute, findOutputPort } from "#core/model/routing/next-hops";
 import { matchesDestination } from "#core/model/tables/enumerations";
+import { isConnectedOrigin } from "#core/model/tables/southbound-enumerations";
 import { isOnTransitSwitch } from "#core/model/transit/transit-ports";
 import { findPortSwitch, hasLocalnetPort } from "#core/model/workloads/switch-ports";
 import type { Address } from "#core/net/prefix";
@@ -162,7 +163,9 @@ function findMissedRoute(
   // A peer's route into a connected network of this zone can be a diversion, with no host behind it.
   const certain =
     target === null
-      ? isAddressed && to.peer !== undefined && (route.kind !== "connected" || to.peer.origin === "connected")
+      ? isAddressed &&
+        to.peer !== undefined &&
+        (route.kind !== "connected" || isConnectedOrigin(to.peer.origin))
       : !isOnPhysicalNetwork(deployment, target, destination);
   const isExpected = !isForOtherTables(deployment, explanation, { view, router, table });
   const common = { zone, after: index + 1, certain, ...(isExpected && { explanation }) };

@@ -34,8 +34,8 @@ import { GATEWAY_MTU_OPTION, REDIRECT_TYPE_OPTION, ROUTE_TABLE_OPTION } from "#c
 import type { LogicalRouter, LogicalRouterPort, LogicalRouterStaticRoute } from "#core/schema/nb";
 import type { Chassis } from "#core/schema/sb";
 import { compareNatural } from "#core/util/natural-order";
-import { listDisabledFaults } from "#deployment/ports/port-faults";
 import { describeDisconnectedPort } from "#deployment/domains/former-switches";
+import { listDisabledFaults } from "#deployment/ports/port-faults";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { locateGatewayPort, recordChassisSettings } from "../state/chassis-dependencies.ts";
 import { recordLookup } from "../state/lookups.ts";
@@ -60,6 +60,7 @@ import { checkTunnelReturn } from "./tunnel-return.ts";
 import {
   checkEnumerations,
   checkOutputPort,
+  checkRouterLinkType,
   checkSettings,
   reportUnsupported,
 } from "./unsupported-settings.ts";
@@ -355,7 +356,8 @@ function leaveRouterPort(
     return leaveRouterPort(deployment, crossed.trace, router, crossed.port, nexthop);
   if (crossed !== null) return endTrace(crossed.trace);
   const text = describeDisconnectedPort(view, router, port);
-  return endTrace(addObstacle(trace, { cause: "no-switch-port", text, row: routerPortRef(port) }));
+  const checked = checkRouterLinkType(trace, port);
+  return endTrace(addObstacle(checked, { cause: "no-switch-port", text, row: routerPortRef(port) }));
 }
 
 /** Moves the packet to the gateway chassis if it leaves through a distributed gateway port. */

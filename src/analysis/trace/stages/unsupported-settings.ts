@@ -18,7 +18,8 @@ import { prefixContains } from "#core/net/prefix";
 import type { SettingScope } from "#core/schema/forwarding-settings";
 import { listUnsupportedSettings } from "#core/schema/forwarding-settings";
 import { TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
-import type { LogicalRouter, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
+import type { LogicalRouter, LogicalRouterPort, LogicalSwitch, LogicalSwitchPort } from "#core/schema/nb";
+import { findMistypedSwitchPort } from "#deployment/domains/former-switches";
 import { listNetworkOverlaps } from "#deployment/domains/network-overlaps";
 import { listInterconnectionPorts } from "#deployment/ports/resolved-ports";
 import type { DeploymentState } from "#deployment/state/deployment-state";
@@ -101,6 +102,16 @@ export function checkEnumerations(trace: TraceState, owner: LogicalSwitch | Logi
 /** Checks the type of a port on the packet's path. A set of packets can use any port of the switch. */
 export function checkPortType(trace: TraceState, ls: LogicalSwitch, port: LogicalSwitchPort): TraceState {
   const used = trace.packet.header === undefined ? port : findPortOfUnknownType(trace.zone.view, ls);
+  return reportUnknownType(trace, used);
+}
+
+/** Checks a router port without a switch. In a newer release, a switch port of an unknown type may connect it. */
+export function checkRouterLinkType(trace: TraceState, port: LogicalRouterPort): TraceState {
+  const { view } = trace.zone;
+  return isNewerThanTable(view) ? reportUnknownType(trace, findMistypedSwitchPort(view, port)) : trace;
+}
+
+function reportUnknownType(trace: TraceState, used: LogicalSwitchPort | undefined): TraceState {
   if (used === undefined || isKnownPortType(used.type)) return trace;
   return reportUnsupported(
     trace,

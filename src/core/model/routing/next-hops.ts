@@ -25,6 +25,7 @@ import { detectNorthdRelease, hasBehavior } from "../releases/releases.ts";
 import { isSessionDown } from "../tables/enumerations.ts";
 import { joinKey, normalizeRouteName } from "../tables/keys.ts";
 import { memoizeByIdentity, memoizePerPass } from "../tables/memoize.ts";
+import { isRouterPortType } from "../tables/southbound-enumerations.ts";
 import {
   findOwnedBinding,
   findTransitSwitchOfRouterPort,
@@ -79,7 +80,7 @@ export const DISCARD_NEXTHOP = "discard";
 const getIndexes = defineIndexes(({ icSb }) => ({
   // A transit router can have the same name as a transit switch.
   portBySwitchAndAddress: icSb.Port_Binding.indexBy("switch and address", (row) =>
-    row.type === "transit-router-port"
+    isRouterPortType(row.type)
       ? undefined
       : hostKeys([row.address]).map((address) => joinKey(row.transit_switch, address)),
   ),

@@ -18,6 +18,7 @@ import { getBoundChassisUuid } from "./bound-chassis.ts";
 import type { CountedTables } from "./counted-tables.ts";
 import type { Schemas } from "./databases.ts";
 import { isLearnedRoute, joinKey, prefixKey } from "./keys.ts";
+import { isRouterDatapathType } from "./southbound-enumerations.ts";
 
 export function createIcNbIndexes(tables: CountedTables<Schemas["icNb"]>) {
   return {
@@ -112,7 +113,7 @@ export function createIcSbIndexes(
     encapByType: tables.Encap.index("type"),
     datapathBySwitch: tables.Datapath_Binding.index("transit_switch"),
     datapathByTransitRouter: tables.Datapath_Binding.indexBy("transit router", (row) =>
-      row.type === "transit-router" ? (row.nb_ic_uuid ?? "") : undefined,
+      isRouterDatapathType(row.type) ? (row.nb_ic_uuid ?? "") : undefined,
     ),
     datapathByKey: tables.Datapath_Binding.index("tunnel_key"),
     portByName: tables.Port_Binding.index("logical_port"),

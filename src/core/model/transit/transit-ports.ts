@@ -1,4 +1,5 @@
 /** Relates this zone's chassis, routers and ports to the ports of transit switches. */
+
 import type { Uuid } from "ovsdb-client-ts";
 import { parsePortAddresses } from "../../net/port-addresses.ts";
 import type { Prefix } from "../../net/prefix.ts";
@@ -23,6 +24,7 @@ import {
   oldAndNewRows,
   symmetricDifference,
 } from "../tables/row-changes.ts";
+import { isRouterPortType } from "../tables/southbound-enumerations.ts";
 import type { ZoneView } from "../zone/zone-view.ts";
 import { findTransitSwitchOfPort } from "./transit-claims.ts";
 
@@ -45,7 +47,7 @@ export function isRemoteRouterPort(view: ZoneView, port: LogicalRouterPort | und
 
 /** Checks whether an IC-SB port is declared by an IC-NB Transit_Switch_Port or Transit_Router_Port. */
 export function isIcNbManagedPort(view: ZoneView, name: string, port: IcPortBinding | undefined): boolean {
-  return port?.type === "transit-router-port" || view.icNbIndexes.transitSwitchPortByName.has(name);
+  return isRouterPortType(port?.type) || view.icNbIndexes.transitSwitchPortByName.has(name);
 }
 
 /**
@@ -96,7 +98,7 @@ export function resolveOwnTransitPort(view: ZoneView, binding: IcPortBinding): T
  */
 export function resolveTransitPort(view: ZoneView, binding: IcPortBinding): TransitPort | undefined {
   const routerId = PORT_ROUTER_KEY.get(binding);
-  if (binding.type === "transit-router-port" || routerId === undefined) return undefined;
+  if (isRouterPortType(binding.type) || routerId === undefined) return undefined;
   const switchPort = view.nbIndexes.switchPortByName.get(binding.logical_port);
   if (switchPort?.type !== "router") return undefined;
   if (findMarkedTransitSwitch(view, switchPort) !== binding.transit_switch) return undefined;

@@ -16,6 +16,7 @@ import {
   selectOutputPort,
 } from "#core/model/routing/next-hops";
 import { listPolicyHops } from "#core/model/routing/policies";
+import { isRouterPortType } from "#core/model/tables/southbound-enumerations";
 import { findTransitSwitchOfRouterPort } from "#core/model/transit/transit-ports";
 import { hostKeys } from "#core/net/port-addresses";
 import { parseNexthop } from "#core/net/prefix";
@@ -102,7 +103,7 @@ export function summarizeViews(
     const port = { zone: getZoneName(binding.availability_zone), name, transitSwitch };
     const addresses = hostKeys([address]).sort();
     // OVN 26.03 leaves the binding of a deleted transit router port in IC-SB, where it has no effect.
-    if (binding.type !== "transit-router-port") add({ kind: "port", ...port }, ...addresses);
+    if (!isRouterPortType(binding.type)) add({ kind: "port", ...port }, ...addresses);
     if (gateway !== "") add({ kind: "gateway", ...port, location: gateway }, gateway);
   }
   for (const route of icSb.Route) {

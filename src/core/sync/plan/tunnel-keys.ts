@@ -9,9 +9,11 @@
  * After a reset of IC-SB, the keys of the zone's other NB rows are not free: the rows may be registered again, and
  * a changed key interrupts traffic until every zone has copied it.
  */
+
 import { createHash } from "node:crypto";
 import type { ZoneView } from "#core/model/index";
 import { joinKey, sortByTunnelKey } from "#core/model/index";
+import { isRouterDatapathType } from "#core/model/tables/southbound-enumerations";
 import type { DatapathBinding } from "#core/schema/ic-sb";
 import { MAX_DATAPATH_KEY, MAX_PORT_KEY, TUNNEL_KEY_OPTION } from "#core/schema/keys/index";
 import { getOrCreate } from "#core/util/maps";
@@ -205,7 +207,8 @@ export function selectDatapathKey(
 export function isKeyPendingRelease(view: ZoneView, options: RowOptions): boolean {
   const holders = [...view.icSbIndexes.datapathByKey.find(getRequestedKey(options))];
   return (
-    holders.length > 0 && holders.every((row) => row.type === "transit-router" && !hasTransitOwner(view, row))
+    holders.length > 0 &&
+    holders.every((row) => isRouterDatapathType(row.type) && !hasTransitOwner(view, row))
   );
 }
 
@@ -272,7 +275,7 @@ function hasTransitOwner(
   view: ZoneView,
   { type, transit_switch: name, nb_ic_uuid: uuid }: DatapathBinding,
 ): boolean {
-  return type === "transit-router"
+  return isRouterDatapathType(type)
     ? view.icNb.Transit_Router.get(uuid) !== undefined
     : view.icNbIndexes.transitSwitchByName.has(name);
 }
@@ -282,14 +285,14 @@ function listSiblingDatapaths(
   view: ZoneView,
   { type, transit_switch: name, nb_ic_uuid: uuid }: DatapathBinding,
 ) {
-  return type === "transit-router"
+  return isRouterDatapathType(type)
     ? view.icSbIndexes.datapathByTransitRouter.find(uuid ?? "")
     : listSwitchDatapaths(view, name);
 }
 
 /** Returns the IC-SB datapaths of a transit switch; normally one. */
 export function listSwitchDatapaths(view: ZoneView, name: string): DatapathBinding[] {
-  return view.icSbIndexes.datapathBySwitch.find(name).filter((row) => row.type !== "transit-router");
+  return view.icSbIndexes.datapathBySwitch.find(name).filter((row) => !isRouterDatapathType(row.type));
 }
 
 /**

@@ -1,18 +1,20 @@
 /** Tests the results for the columns and values of a schema that is newer than all known releases. */
 
-import type { JsonObject, JsonValue } from "ovsdb-client-ts";
-import { isJsonObject } from "ovsdb-client-ts/internal";
+import type { JsonValue } from "ovsdb-client-ts";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { planChange } from "#operations/pipeline/index";
-import { listEditsBetween } from "#test/unit/operations/pipeline/state-edits";
-import { Follower, TIMEOUT_MS } from "../monitoring/follower.ts";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { evaluateAssertions } from "#analysis/reachability/assertions/assertions";
-import { analyzeReachability, compareReachability, listTracedPaths, traceTraffic } from "#analysis/reachability/index";
-import { isDatabaseDump } from "#deployment/state/database-dump";
+import {
+  analyzeReachability,
+  compareReachability,
+  listTracedPaths,
+  traceTraffic,
+} from "#analysis/reachability/index";
+import { computeStatus } from "#analysis/status/status";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { redactBundle } from "#deployment/state/redact";
+import { planChange } from "#operations/pipeline/index";
 import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import {
   addNb,
@@ -20,37 +22,25 @@ import {
   addRoutes,
   combine,
   setNb,
+  setRelease,
   setRouter,
   setSb,
+  setSwitchPort,
 } from "#test/harness/analysis/fixture-mutations";
+import type { Target } from "#test/harness/analysis/newer-schema";
+import { addColumn, OPTIONAL_FLAG } from "#test/harness/analysis/newer-schema";
+import { listEditsBetween } from "#test/unit/operations/pipeline/state-edits";
 import { addAssertion } from "../doctor/cases/ports.ts";
+import { Follower, TIMEOUT_MS } from "../monitoring/follower.ts";
 import { createDeploymentWithVms } from "./fixtures.ts";
 
-/** `DATABASE.TABLE` of az1, and optionally a text in the rows that set the new column. */
-type Target = `${"nb" | "sb"}.${string}`;
-
-const OPTIONAL_FLAG = { key: "boolean", min: 0, max: 1 };
-
-/** Adds a column to a table of az1, and sets it in the selected rows. */
 function buildDumps(
   changes: readonly FixtureMutation[],
   target: Target | null,
-  { column = "future", type = OPTIONAL_FLAG as JsonValue, value = false as JsonValue } = {},
+  options?: Parameters<typeof addColumn>[2],
 ): DeploymentDumps {
-  const fixture = createDeploymentWithVms();
-  for (const change of changes) change(fixture);
-  const { dumps } = fixture;
-  if (target === null) return dumps;
-  const [name = "", text = ""] = target.split(" ");
-  const [database, table] = [name.startsWith("nb") ? "nb" : "sb", name.slice(3)] as const;
-  const [first, ...others] = dumps.zones;
-  const dump = first?.[database];
-  if (first === undefined || dump === undefined || !isDatabaseDump(dump)) throw new Error("az1 was not read");
-  const schema = JSON.parse(JSON.stringify(dump.schema));
-  schema.tables[table].columns[column] = { type };
-  const set = (row: JsonObject) => (JSON.stringify(row).includes(text) ? { ...row, [column]: value } : row);
-  const tables = { ...dump.tables, [table]: dump.tables[table]?.filter(isJsonObject).map(set) ?? [] };
-  return { ...dumps, zones: [{ ...first, [database]: { ...dump, schema, tables } }, ...others] };
+  const { dumps } = combine(...changes)(createDeploymentWithVms());
+  return target === null ? dumps : addColumn(dumps, target, options);
 }
 
 const extend = (...args: Parameters<typeof buildDumps>) => new DeploymentState(buildDumps(...args));
@@ -197,7 +187,9 @@ test.each([
     const direct = runChecks(closed, DOCTOR_CHECKS, { baseline }).findings;
     const monitored = new Follower(baseline).change(closed).advance(TIMEOUT_MS).report.health.findings;
     return [direct, monitored].map((findings) =>
-      findings.flatMap(({ code, severity, grade }) => (code === "IC0915" ? [] : `${code} ${severity} ${grade}`)),
+      findings.flatMap(({ code, severity, grade }) =>
+        code === "IC0915" ? [] : `${code} ${severity} ${grade}`,
+      ),
     );
   };
   const plain = listLosses(null);
@@ -205,9 +197,16 @@ test.each([
   expect(listLosses("nb.NB_Global")).toEqual(plain);
 });
 
+test("the reports do not publish the results that ignore a new column", () => {
+  const state = extend([assertPath("reachable")], "nb.NB_Global");
+  const reports = [runChecks(state, DOCTOR_CHECKS), computeStatus(state)];
+  expect(JSON.stringify(reports)).not.toMatch(/"(simulated|unknownColumn)":/);
+});
+
 test("the evidence for findings ignores a new column", () => {
   const narrow = addPolicies(1, { match: "tcp.dst == 23", action: "drop" });
-  const list = (target: Target | null) => listTracedPaths(extend([narrow], target)).map(({ verdict }) => verdict);
+  const list = (target: Target | null) =>
+    listTracedPaths(extend([narrow], target)).map(({ verdict }) => verdict);
   expect(listVerdicts(extend([narrow], "nb.NB_Global"))).toContain("unknown");
   expect(list("nb.NB_Global")).toEqual(list(null));
 });
@@ -240,6 +239,19 @@ test.each<[Target, string, ...FixtureMutation[]]>([
   );
   expect(evaluateAssertions(extend([...changes, isolate], null))[0]?.state).toBe("satisfied");
   expect(evaluateAssertions(build(isolate))[0]?.state).toBe("unknown");
+});
+
+test.each<[string, string, FixtureMutation]>([
+  [
+    "route origin",
+    "reachable",
+    addRoutes(1, { ip_prefix: "10.0.2.0/26", nexthop: "169.254.100.2", options: { origin: "new" } }),
+  ],
+  ["type of a router's switch port", "unreachable", setSwitchPort(1, "ts1-az1", { type: "new" })],
+])("a new %s is %s in a known release, and unknown in a newer one", (_, known, change) => {
+  expect(traceVms(extend([change], null))).toBe(known);
+  expect(traceVms(extend([setRelease(1, "27.09.0")], null))).toBe("reachable");
+  expect(traceVms(extend([change, setRelease(1, "27.09.0")], null))).toBe("unknown");
 });
 
 test("a tunnel of a new type is unknown, and not missing", () => {

@@ -3,6 +3,7 @@ import { defineCheck } from "#analysis/doctor/model/check";
 import { icSbctlFix } from "#analysis/fixes/fixes";
 import type { RowRef } from "#core/model/index";
 import { findSwitchForTransitSwitch } from "#core/model/index";
+import { isRouterDatapathType } from "#core/model/tables/southbound-enumerations";
 import type { DatapathBinding } from "#core/schema/ic-sb";
 import { TRANSIT_ROUTER_OPTION } from "#core/schema/keys/index";
 import { listKeyOwners } from "#core/sync/plan/index";
@@ -72,12 +73,11 @@ function hasKeyInAllZones({ zones }: DeploymentState, datapath: DatapathBinding)
     [...zones.values()].every((zone) => {
       if (!isLoaded(zone)) return false;
       const { view } = zone;
-      const row =
-        datapath.type === "transit-router"
-          ? [...view.nb.Logical_Router].find(
-              (router) => TRANSIT_ROUTER_OPTION.get(router) === getOwnerName(view, datapath),
-            )
-          : findSwitchForTransitSwitch(view, datapath.transit_switch);
+      const row = isRouterDatapathType(datapath.type)
+        ? [...view.nb.Logical_Router].find(
+            (router) => TRANSIT_ROUTER_OPTION.get(router) === getOwnerName(view, datapath),
+          )
+        : findSwitchForTransitSwitch(view, datapath.transit_switch);
       return getSbDatapathKeys(view).get(row?._uuid ?? "") === Number(datapath.tunnel_key);
     })
   );

@@ -1,10 +1,10 @@
 import { defineCheck } from "#analysis/doctor/model/check";
 import { createFaultId } from "#core/model/diagnostics/faults";
 import type { ZoneView } from "#core/model/index";
-import { ROUTER_PORT_OPTION } from "#core/schema/keys/index";
-import type { LogicalSwitchPort } from "#core/schema/nb";
 import { switchPortRef } from "#core/model/index";
 import { listTransitSwitchPorts } from "#core/model/transit/transit-ports";
+import { ROUTER_PORT_OPTION } from "#core/schema/keys/index";
+import type { LogicalSwitchPort } from "#core/schema/nb";
 import { isUndeclaredVmPort } from "#deployment/ports/switch-links";
 
 export const vmPortNotExchanged = defineCheck({

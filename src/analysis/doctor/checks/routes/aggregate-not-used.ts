@@ -14,6 +14,7 @@ import type { ForwardingChoice } from "#analysis/routing/route-lookup";
 import { lookupCoveringRoutes } from "#analysis/routing/route-lookup";
 import { getRouteTable } from "#analysis/routing/router-decision";
 import { listRouterPorts, networkKey, normalizeRouteName, routerRef, toRowRef } from "#core/model/index";
+import { isConnectedOrigin, toRouteOrigin } from "#core/model/tables/southbound-enumerations";
 import { isOnTransitSwitch } from "#core/model/transit/transit-ports";
 import type { Prefix } from "#core/net/prefix";
 import { compareAddresses, parsePrefix } from "#core/net/prefix";
@@ -65,7 +66,7 @@ export const aggregateNotUsed = defineCheck({
             suppressed ??= listSuppressedRoutes(active);
             const affected = suppressed.filter(
               ({ prefix, route }) =>
-                (route.route_table === table || route.origin === "connected") &&
+                (route.route_table === table || isConnectedOrigin(route.origin)) &&
                 findContainingPrefix(suspects, prefix) !== undefined,
             );
             return reportLostRoutes(deployment, active, learner, affected);
@@ -91,7 +92,7 @@ function listSuppressedRoutes({ view, port, aggregate, route }: ActiveAggregate)
     .flatMap(({ text, candidate: { origin, routeTable } }) => {
       const prefix = parsePrefix(text);
       if (prefix === null || routeTable !== route.route_table) return [];
-      return [{ prefix, route: { ...route, _uuid: "", ip_prefix: text, origin } }];
+      return [{ prefix, route: { ...route, _uuid: "", ip_prefix: text, origin: toRouteOrigin(origin) } }];
     })
     .sort((left, right) => compareAddresses(left.prefix, right.prefix));
 }
@@ -123,7 +124,7 @@ function reportLostRedistribution(active: ActiveAggregate, peer: AggregatePeer):
       .some((port) => redistributesOrigin(view, router, port, origin));
   if (!isRedistributed("connected") || isRedistributed(active.route.origin)) return [];
   const lost = listSuppressedRoutes(active).find(
-    ({ route }) => route.origin === "connected" && wouldLearn(view, router, route),
+    ({ route }) => isConnectedOrigin(route.origin) && wouldLearn(view, router, route),
   );
   if (lost === undefined) return [];
   const { aggregate, port } = active;

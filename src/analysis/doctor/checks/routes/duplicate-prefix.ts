@@ -19,6 +19,7 @@ import {
   STATIC_ROUTES_BY_NETWORK,
 } from "#core/model/index";
 import { resolveRouteNexthop } from "#core/model/routing/next-hops";
+import { isStaticOrigin } from "#core/model/tables/southbound-enumerations";
 import type { Route } from "#core/schema/ic-sb";
 import { OVERRIDE_CONNECTED_OPTION, ROUTE_SOURCE_KEY, ROUTE_TAG_KEY } from "#core/schema/keys/index";
 import { groupByKeys, selectDistinct } from "#core/util/group-by";
@@ -121,7 +122,7 @@ function findIntendedOverride(routes: readonly Route[]): Route | undefined {
   // Only on a static route does `override-connected` show the operator's intent. A controller also sets the
   // option by itself, on its copies of connected routes for route tables.
   const overriding = routes.filter(
-    (route) => route.origin === "static" && OVERRIDE_CONNECTED_OPTION.get(route),
+    (route) => isStaticOrigin(route.origin) && OVERRIDE_CONNECTED_OPTION.get(route),
   );
   return routes.length === 2 && overriding.length === 1 ? overriding[0] : undefined;
 }
@@ -131,7 +132,7 @@ function findIntendedOverride(routes: readonly Route[]): Route | undefined {
  * a route originates from a static route with a next hop in the other zone, so both paths lead to that zone.
  */
 function leadsToAdvertiser(deployment: DeploymentState, route: Route, routes: readonly Route[]): boolean {
-  if (route.origin !== "static") return false;
+  if (!isStaticOrigin(route.origin)) return false;
   const view = deployment.loadedZones.get(getZoneName(deployment, route))?.view;
   const source = view?.nb.Logical_Router_Static_Route.get(ROUTE_SOURCE_KEY.get(route));
   if (view === undefined || source === undefined) return false;

@@ -1,6 +1,7 @@
 import { defineCheck } from "#analysis/doctor/model/check";
 import { showRowFix } from "#analysis/fixes/fixes";
 import type { RowRef } from "#core/model/index";
+import { isMonitorOnline } from "#core/model/tables/southbound-enumerations";
 import { isBackendStopped } from "#core/sync/reconcilers/index";
 import { hasControllerBehavior } from "#deployment/state/controller-release";
 
@@ -16,8 +17,7 @@ export const stoppedBackendOnline = defineCheck({
   *findIn(zone) {
     if (hasControllerBehavior(zone, "reports-stopped-backends")) return;
     for (const request of zone.view.icSb.Service_Monitor) {
-      // northd treats an empty status as online.
-      if ((request.status ?? "online") !== "online" || !isBackendStopped(zone.view, request)) continue;
+      if (!isMonitorOnline(request) || !isBackendStopped(zone.view, request)) continue;
       const { _uuid: uuid, ip, port, logical_port: name, source_availability_zone: source } = request;
       const row: RowRef = { database: "icSb", table: "Service_Monitor", uuid, name };
       yield {

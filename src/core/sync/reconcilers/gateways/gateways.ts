@@ -2,6 +2,7 @@
  * Registers local chassis as IC-SB gateways if they have `is-interconn` set. Also creates an SB chassis with
  * `is-remote` set for each gateway in another zone. Work keys are chassis or gateway names.
  */
+
 import { isRemoteChassis } from "#core/model/gateways/chassis";
 import type { RowRef, ZoneView } from "#core/model/index";
 import { chassisRef, icGatewayRef, isOptionChanged, oldAndNewRows } from "#core/model/index";
@@ -11,6 +12,7 @@ import type { Chassis, Encap } from "#core/schema/sb";
 import type { ControllerView } from "#core/sync/plan/controller-view";
 import type { Plan, Reconciler } from "#core/sync/plan/index";
 import { ALL_KEYS, reconcileRows, updateRow } from "#core/sync/plan/index";
+import { copyValue } from "#core/util/enumeration";
 import { reportReclaimedRow } from "../shared/diagnostics.ts";
 import { createKeyListMapper } from "../shared/quota.ts";
 import type { Rejection } from "../shared/rejection.ts";
@@ -186,7 +188,12 @@ function planLocalGateway(
   const uuids = usable.map((encap) => {
     const same =
       current.find((candidate) => isSameEncap(candidate, encap)) ?? findSurvivingEncap(view, encap);
-    const columns = { type: encap.type, ip: encap.ip, options: encap.options, gateway_name: wanted.name };
+    const columns = {
+      type: copyValue(encap.type),
+      ip: encap.ip,
+      options: encap.options,
+      gateway_name: wanted.name,
+    };
     if (same === undefined) return plan.insert("icSb", "Encap", columns, { why });
     updateRow(view, plan, "icSb", "Encap", same, { columns, why });
     return same._uuid;
@@ -258,7 +265,12 @@ function planRemoteChassis(view: ZoneView, plan: Plan, gateway: Gateway, chassis
   const current = view.sb.Encap.follow(chassis?.encaps ?? []);
   const uuids = usable.map((encap) => {
     const same = current.find((candidate) => isSameEncap(candidate, encap));
-    const columns = { type: encap.type, ip: encap.ip, options: encap.options, chassis_name: gateway.name };
+    const columns = {
+      type: copyValue(encap.type),
+      ip: encap.ip,
+      options: encap.options,
+      chassis_name: gateway.name,
+    };
     if (same === undefined) return plan.insert("sb", "Encap", columns, { why });
     updateRow(view, plan, "sb", "Encap", same, { columns, why });
     return same._uuid;

@@ -2,6 +2,7 @@
  * Reconciles IC-NB Transit_Router_Port rows. One zone registers the port in IC-SB (see `ic-nb-ports.ts`), and
  * every zone then creates a router port. Work keys are port names.
  */
+
 import type { RowChange, ZoneView } from "#core/model/index";
 import {
   findContendedTransitRouter,
@@ -13,6 +14,7 @@ import {
   symmetricDifference,
   TRANSIT_ROUTERS_FEATURE,
 } from "#core/model/index";
+import { isRouterPortType } from "#core/model/tables/southbound-enumerations";
 import type { TransitRouter, TransitRouterPort } from "#core/schema/ic-nb";
 import { REQUESTED_CHASSIS_OPTION, TRANSIT_ROUTER_OPTION, TUNNEL_KEY_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter } from "#core/schema/nb";
@@ -42,7 +44,7 @@ export const transitRouterPortReconciler: Reconciler = {
     icSb: {
       Port_Binding: (change, view) => [
         ...oldAndNewRows(change).flatMap(({ logical_port: name, type }) =>
-          type === "transit-router-port" || view.icNbIndexes.transitRouterPortByName.has(name) ? [name] : [],
+          isRouterPortType(type) || view.icNbIndexes.transitRouterPortByName.has(name) ? [name] : [],
         ),
         ...listChangedKeys(change)
           .flatMap((key) => getPortIndexes(view).nbDeclaredRouterPortByKey.find(key))
@@ -77,7 +79,7 @@ export const transitRouterPortReconciler: Reconciler = {
     for (const port of view.icNb.Transit_Router_Port) yield port.name;
     for (const name of view.nbIndexes.routerPortByTransitRouterPort.keys()) yield String(name);
     for (const binding of view.icSb.Port_Binding)
-      if (binding.type === "transit-router-port") yield binding.logical_port;
+      if (isRouterPortType(binding.type)) yield binding.logical_port;
   },
   plan(name, view, plan) {
     if (view.zone === null || !view.supports(TRANSIT_ROUTERS_FEATURE)) return;
@@ -86,7 +88,8 @@ export const transitRouterPortReconciler: Reconciler = {
     const router = icNbPort && view.icNbIndexes.transitRouterByPort.get(icNbPort._uuid);
     if (icNbPort === undefined || router === undefined) {
       const binding = view.icSbIndexes.portByName.get(name);
-      const isOwn = binding?.type === "transit-router-port" && binding.availability_zone === view.zone;
+      const isOwn =
+        binding !== undefined && isRouterPortType(binding.type) && binding.availability_zone === view.zone;
       const why = `transit-router-ports: no IC-NB Transit_Router_Port ${name}`;
       if (isOwn) plan.delete("icSb", "Port_Binding", binding, { why });
       planRouterPort(view, plan, name, undefined);

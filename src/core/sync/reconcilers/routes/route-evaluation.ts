@@ -5,6 +5,7 @@
 
 import type { TransitPort, ZoneView } from "#core/model/index";
 import { findIcRoutesOnSwitch, joinKey, networkKey, prefixKey } from "#core/model/index";
+import { toRouteOrigin } from "#core/model/tables/southbound-enumerations";
 import { parsePrefix } from "#core/net/prefix";
 import type { Route } from "#core/schema/ic-sb";
 import { ROUTE_SOURCE_KEY } from "#core/schema/keys/index";
@@ -112,7 +113,7 @@ function findOrBuildIcRoute(view: ZoneView, candidate: RouteCandidate, text: str
       route.nexthop === nexthop &&
       // Compare the origin and the source too, because the IC-SB row may have been written for a different
       // local route with the same prefix.
-      route.origin === columns.origin &&
+      route.origin === toRouteOrigin(columns.origin) &&
       (ROUTE_SOURCE_KEY.get(route) ?? candidate.source.uuid) === candidate.source.uuid,
   );
   if (known !== undefined) return { route: known, written: true };
@@ -121,6 +122,7 @@ function findOrBuildIcRoute(view: ZoneView, candidate: RouteCandidate, text: str
     rbac_owner: "",
     _uuid: "",
     ...columns,
+    origin: toRouteOrigin(columns.origin),
     options: toMapWithoutNulls(options),
     external_ids: toMapWithoutNulls(external_ids),
   };

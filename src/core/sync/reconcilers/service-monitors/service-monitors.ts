@@ -5,6 +5,7 @@
  *
  * A work key consists of the direction, the target zone (push only) and the `monitorKey`.
  */
+
 import type { ChangeBatchContext, RowChange, RowRef, ZoneView } from "#core/model/index";
 import {
   isColumnChanged,
@@ -15,6 +16,7 @@ import {
   oldAndNewRows,
   splitKey,
 } from "#core/model/index";
+import { copyProbeProtocol } from "#core/model/tables/southbound-enumerations";
 import { hostKeys } from "#core/net/port-addresses";
 import type { AvailabilityZone, ServiceMonitor as IcServiceMonitor } from "#core/schema/ic-sb";
 import { MONITOR_MAC_OPTION, TARGET_ZONE_OPTION } from "#core/schema/keys/index";
@@ -22,6 +24,7 @@ import type { ServiceMonitor } from "#core/schema/sb";
 import type { ControllerView } from "#core/sync/plan/controller-view";
 import type { DesiredRow, Plan, Reconciler } from "#core/sync/plan/index";
 import { ALL_KEYS, reconcileRows, updateRow } from "#core/sync/plan/index";
+import { copyValue } from "#core/util/enumeration";
 import { describeRejection } from "../shared/rejection.ts";
 import {
   acceptedOptions,
@@ -219,12 +222,14 @@ function planPush(view: ZoneView, plan: Plan, target: string, key: string, mac: 
   const desired: DesiredRow<"icSb", "Service_Monitor">[] = [];
   const [icMonitor] = existing;
   // A restricted zone can update only the status, so any other change replaces the row.
-  const getSettingsKey = ({ type, options }: Pick<ServiceMonitor, "type" | "options">, srcMac: string) =>
-    view.restricted ? JSON.stringify([type, srcMac, [...options].sort()]) : "";
+  const getSettingsKey = (
+    { type, options }: { type: string | null } & Pick<ServiceMonitor, "options">,
+    srcMac: string,
+  ) => (view.restricted ? JSON.stringify([type, srcMac, [...options].sort()]) : "");
   if (wanted !== undefined) {
     desired.push({
       keys: [getSettingsKey(getCommonColumns(wanted), mac)],
-      initial: () => (icMonitor === undefined ? {} : { status: icMonitor.status }),
+      initial: () => (icMonitor === undefined ? {} : { status: copyValue(icMonitor.status) }),
       columns: {
         ...getCommonColumns(wanted),
         src_mac: mac,
@@ -254,7 +259,10 @@ function planPush(view: ZoneView, plan: Plan, target: string, key: string, mac: 
   // the other zone reports the first health check result.
   if (icMonitor.status === null && isStrict(view)) return;
   const why = `service-monitors: IC-SB Service_Monitor of ${icMonitor.logical_port} in zone ${target}`;
-  updateRow(view, plan, "sb", "Service_Monitor", wanted, { columns: { status: icMonitor.status }, why });
+  updateRow(view, plan, "sb", "Service_Monitor", wanted, {
+    columns: { status: copyValue(icMonitor.status) },
+    why,
+  });
 }
 
 /**
@@ -311,7 +319,7 @@ function planPull(view: ZoneView, plan: Plan, key: string, mac: string): void {
       (row.chassis_name !== "" || isPortUp(view.sbIndexes.portByName.get(row.logical_port))),
   });
   const found = usable ? (own ?? learned[0] ?? other?.row) : undefined;
-  const status = isStopped ? "offline" : found?.status;
+  const status = isStopped ? "offline" : found && copyValue(found.status);
   if (status === undefined) return;
   for (const monitor of requests) {
     const why = `service-monitors: ${isStopped ? "stopped backend" : "SB Service_Monitor of"} ${monitor.logical_port}`;
@@ -370,7 +378,7 @@ function getCommonColumns(
     type: SUPPORTED_MONITOR_TYPE,
     ip: monitor.ip,
     port: monitor.port,
-    protocol: monitor.protocol === "icmp" ? null : monitor.protocol,
+    protocol: copyProbeProtocol(monitor),
     src_ip: monitor.src_ip,
     logical_port: monitor.logical_port,
     options: monitor.options,

@@ -1,5 +1,6 @@
 import type { ZoneView } from "#core/model/index";
 import { getBoundChassisUuid } from "#core/model/tables/bound-chassis";
+import { isMonitorOffline } from "#core/model/tables/southbound-enumerations";
 import type { ServiceMonitor } from "#core/schema/ic-sb";
 import { backendKey, getMonitorIndexes } from "./tables.ts";
 
@@ -19,5 +20,5 @@ export function isBackendStopped(view: ZoneView, request: ServiceMonitor): boole
   const wasProbed = request.status !== null;
   return local.length === 0
     ? wasProbed
-    : local.some((row) => row.chassis_name !== "" || (wasProbed && row.status === "offline"));
+    : local.some((row) => row.chassis_name !== "" || (wasProbed && isMonitorOffline(row)));
 }

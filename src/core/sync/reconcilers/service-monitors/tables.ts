@@ -44,6 +44,7 @@ export function monitorKey(monitor: {
 }): string {
   const { logical_port, port, ip, src_ip } = monitor;
   // Older schemas have no type column and support only load balancer monitors.
+  // biome-ignore lint/plugin: the type is only a part of the key
   const type = monitor.type ?? "load-balancer";
   return joinKey(logical_port, String(port), type, ip, src_ip, monitor.protocol ?? "");
 }

@@ -6,6 +6,7 @@
  * router's name. The key for the datapath contains the transit router's UUID, because the datapath does not
  * store the name.
  */
+
 import type { Uuid } from "ovsdb-client-ts";
 import { isUuid } from "ovsdb-client-ts";
 import type { RowChange, ZoneView } from "#core/model/index";
@@ -21,6 +22,7 @@ import {
   splitKey,
   TRANSIT_ROUTERS_FEATURE,
 } from "#core/model/index";
+import { isRouterDatapathType } from "#core/model/tables/southbound-enumerations";
 import type { TransitRouter } from "#core/schema/ic-nb";
 import type { DatapathBinding } from "#core/schema/ic-sb";
 import { TRANSIT_ROUTER_OPTION, TUNNEL_KEY_OPTION } from "#core/schema/keys/index";
@@ -107,7 +109,7 @@ export const transitRouterReconciler: Reconciler = {
 
 function keysForChangedDatapath(change: RowChange<DatapathBinding>, view: ZoneView): string[] {
   const keys = findDatapathsSharingKeys(view, oldAndNewRows(change)).flatMap(({ type, nb_ic_uuid: uuid }) => {
-    if (type !== "transit-router") return [];
+    if (!isRouterDatapathType(type)) return [];
     const router = view.icNb.Transit_Router.get(uuid);
     const datapath = joinKey(DATAPATH, uuid ?? "");
     return router === undefined ? [datapath] : [datapath, joinKey(ROUTER, router.name)];
@@ -138,7 +140,7 @@ function keysSharingTunnelKey(
   holders: Parameters<typeof findDatapathsSharingKeysByOwner>[1],
 ): string[] {
   return findDatapathsSharingKeysByOwner(view, holders).flatMap(({ type, nb_ic_uuid: uuid }) =>
-    type === "transit-router" ? [joinKey(DATAPATH, uuid ?? "")] : [],
+    isRouterDatapathType(type) ? [joinKey(DATAPATH, uuid ?? "")] : [],
   );
 }
 

@@ -3,6 +3,7 @@
  * controller that holds the IC-SB lock creates the datapath. Work keys are transit switch names. The empty
  * key covers orphaned datapaths.
  */
+
 import type { ZoneView } from "#core/model/index";
 import {
   describeDuplicateTransitMarker,
@@ -15,6 +16,7 @@ import {
   resolveSwitchClaims,
   switchRef,
 } from "#core/model/index";
+import { isSwitchDatapathType, usesVxlan } from "#core/model/tables/southbound-enumerations";
 import type { TransitSwitch } from "#core/schema/ic-nb";
 import type { DatapathBinding } from "#core/schema/ic-sb";
 import {
@@ -64,8 +66,7 @@ export const transitSwitchReconciler: Reconciler = {
           .map((row) => row.transit_switch)
           .filter((name) => !view.icNbIndexes.transitSwitchByName.has(name)),
       Encap: (change, view) =>
-        oldAndNewRows(change).some((encap) => encap.type === "vxlan") &&
-        VXLAN_MODE_OPTION.get(view.icNb.IC_NB_Global.first())
+        oldAndNewRows(change).some(usesVxlan) && VXLAN_MODE_OPTION.get(view.icNb.IC_NB_Global.first())
           ? ALL_KEYS
           : [],
     },
@@ -117,7 +118,7 @@ function findSwitchesSharingKeys(
  */
 function deleteOrphanDatapaths(view: ZoneView, plan: Plan): void {
   for (const row of view.icSbIndexes.datapathBySwitch.find("")) {
-    if (row.type !== null && row.type !== "transit-switch") continue;
+    if (!isSwitchDatapathType(row.type)) continue;
     plan.delete("icSb", "Datapath_Binding", row, {
       why: "transit-switches: datapath has no transit switch",
       leader: true,

@@ -1,14 +1,16 @@
 /** Tests which changes to the routers of one transit switch need a waiver, and which pairs their plans list. */
 
 import { expect, test } from "vitest";
-import { predictReachability } from "#analysis/reachability/index";
+import { analyzeReachability, predictReachability } from "#analysis/reachability/index";
 import type { DatabaseEdit } from "#core/model/tables/database-edit";
+import type { DeploymentDumps } from "#deployment/state/deployment-state";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { planChange } from "#operations/pipeline/index";
 import { isWaived, selectOverride } from "#operations/pipeline/plan/waivers";
 import { SimulatedDeployment } from "#operations/pipeline/simulate/simulated-deployment";
 import { setZoneDrained } from "#operations/pipeline/simulate/zone-drain";
 import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
+import { addColumn } from "#test/harness/analysis/newer-schema";
 
 type Options = Readonly<Record<string, string>>;
 type Edit = DatabaseEdit<"nb">;
@@ -162,10 +164,13 @@ async function applySteps(start: DeploymentState, steps: readonly Step[]): Promi
   return state;
 }
 
-function buildHub(steps: readonly Step[]): Promise<DeploymentState> {
+function buildHub(
+  steps: readonly Step[],
+  extend = (dumps: DeploymentDumps) => dumps,
+): Promise<DeploymentState> {
   const external_ids = { "ovn-ic-shared": "true", "ovn-ic-apply": "hub" };
   const { dumps } = new DeploymentFixture().add("ic.nb", "Transit_Switch", { name: "ts-hub", external_ids });
-  return applySteps(new DeploymentState(dumps), [[], ...steps]);
+  return applySteps(new DeploymentState(extend(dumps)), [[], ...steps]);
 }
 
 async function planOn(state: DeploymentState, change: readonly Step[]) {
@@ -699,6 +704,15 @@ test.each<Case>([
   ],
 ])("%s needs the listed waivers", async (_, setup, change, expected) => {
   expect(await planOn(await buildHub(setup), change)).toMatchObject(expected);
+});
+
+test("a join needs its waiver although an unknown column makes the paths unknown", async () => {
+  const state = await buildHub([SERVICE, RED, BLUE], (dumps) => addColumn(dumps, "nb.NB_Global"));
+  expect(analyzeReachability(state).groups.map(({ verdict }) => verdict)).toContain("unknown");
+  expect(await planOn(state, [setOptions("red"), setOptions("blue")])).toEqual({
+    joins: [RED_BLUE],
+    pairs: ["az1/blue <> az1/red"],
+  });
 });
 
 test.each<[string, Step[], Step, string[]]>([
