@@ -6,7 +6,6 @@ import { groupByKeys } from "#core/util/group-by";
 import { compareNatural } from "#core/util/natural-order";
 import type { Fix } from "#core/util/problem";
 import type { TraceObstacle } from "../trace/index.ts";
-import type { WithSimulated } from "./simulated-result.ts";
 
 /** All values of `PathVerdict`, from the most to the least severe. */
 export const PATH_VERDICTS = [
@@ -67,7 +66,7 @@ export interface PathSet {
 }
 
 /** The verdict of a set of paths. */
-export interface PathGroup extends PathSet, WithSimulated<Pick<PathGroup, "verdict" | "causes">> {
+export interface PathGroup extends PathSet {
   /**
    * The transit switches and routers to which the paths are attributed. These are the ones that both ends are
    * attached to. If the ends have none in common, those of either end are listed.
@@ -93,6 +92,8 @@ export interface PathGroup extends PathSet, WithSimulated<Pick<PathGroup, "verdi
    * zone's networks are those that it advertises, and those to which other zones route through its ports.
    */
   readonly isInferred?: true;
+  /** @internal The result without unknown columns, if it depends on one. See `ignoreUnknownColumns`. */
+  readonly simulated?: Pick<PathGroup, "verdict" | "causes"> | undefined;
 }
 
 /** The passage of a request or a reply from one zone to another, or between the two routers of a local path. */

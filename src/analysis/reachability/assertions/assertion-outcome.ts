@@ -2,7 +2,6 @@
 
 import { describeCause } from "#analysis/paths/descriptions";
 import type { PathCause } from "#analysis/paths/paths";
-import type { WithSimulated } from "#analysis/paths/simulated-result";
 import type { FaultId } from "#core/model/diagnostics/faults";
 import type { RowRef } from "#core/model/index";
 
@@ -28,7 +27,7 @@ export type AssertionState = (typeof ASSERTION_STATES)[number];
 
 type UnknownCause = Pick<PathCause, "cause" | "zone" | "text" | "row">;
 
-export interface AssertionOutcome extends WithSimulated<Pick<AssertionOutcome, "state">> {
+export interface AssertionOutcome {
   readonly state: AssertionState;
   readonly reason?: string;
   /** For an unknown result, the row that prevents a decision. */
@@ -39,6 +38,8 @@ export interface AssertionOutcome extends WithSimulated<Pick<AssertionOutcome, "
   readonly causedBy?: readonly FaultId[];
   /** @internal An unknown column on which a proof depends. `state` ignores it until `applyUnknownColumn`. */
   readonly unknownColumn?: UnknownCause | undefined;
+  /** @internal The state without unknown columns, if it depends on one. See `ignoreUnknownColumns`. */
+  readonly simulated?: Pick<AssertionOutcome, "state"> | undefined;
 }
 
 export const SATISFIED: AssertionOutcome = { state: "satisfied" };

@@ -88,7 +88,7 @@ export function isRegistrationReason(reason: string): reason is RegistrationReas
 
 /** The reason why a route is not advertised, not learned or not used. An unregistered port exchanges no routes. */
 export type RouteReason =
-  keyof typeof ROUTE_REASONS | Exclude<RegistrationReason, "no-southbound-port-binding">;
+  keyof typeof ROUTE_REASONS | Exclude<keyof typeof REGISTRATION_REASONS, "no-southbound-port-binding">;
 
 /** Checks whether a reason is about a route itself, and not about the registration of its port. */
 export function isRouteReason(reason: string): reason is keyof typeof ROUTE_REASONS {
