@@ -24,8 +24,8 @@ export function checkUpperSource(trace: TraceState, router: LogicalRouter): Trac
   if (link === undefined) return trace;
   const fixed = findNextChange(inferNorthdVersion(zone.view), LIMITATION);
   const text =
-    `router ${router.name} drops packets from ${formatAddress(link.peer)}, because ovn-northd before ${fixed} takes it ` +
-    `for the broadcast address of ${formatPrefix(link.network)} on port ${link.port.name}; use a /30, or upgrade OVN`;
+    `router ${router.name} drops packets from ${formatAddress(link.peer)}, because ovn-northd before ${fixed} treats it ` +
+    `as the broadcast address of ${formatPrefix(link.network)} on port ${link.port.name}; use a /30, or upgrade OVN`;
   return addObstacle(trace, { cause: "broadcast-source", text, row: routerPortRef(link.port) });
 }
 

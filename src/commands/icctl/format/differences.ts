@@ -12,6 +12,8 @@ interface ChangeLabels {
   readonly plural?: string;
   readonly added: string;
   readonly removed: string;
+  /** The name of the resource's value, if the kind does not imply it. */
+  readonly valueName?: string;
 }
 
 const CHANGE_LABELS: Readonly<Partial<Record<ResourceKindName, ChangeLabels>>> = {
@@ -21,6 +23,7 @@ const CHANGE_LABELS: Readonly<Partial<Record<ResourceKindName, ChangeLabels>>> =
     plural: "transit switches",
     added: "added",
     removed: "removed",
+    valueName: "subnet",
   },
   "advertised route": { singular: "route", added: "advertised", removed: "withdrawn" },
   option: { singular: "option", added: "set", removed: "unset" },
@@ -35,12 +38,12 @@ const CHANGE_LABELS: Readonly<Partial<Record<ResourceKindName, ChangeLabels>>> =
  * resources changed, the description includes a count ("14 routes withdrawn").
  */
 export function formatDifference({ kind, zone, change, resources }: ResourceDiff): string {
-  const words = CHANGE_LABELS[kind] ?? { singular: kind, added: "added", removed: "removed" };
+  const words: ChangeLabels = CHANGE_LABELS[kind] ?? { singular: kind, added: "added", removed: "removed" };
   const [first] = resources;
   const zonePrefix = zone === null ? "" : `${toPrintable(zone)}: `;
   if (first === undefined) return zonePrefix;
   if (resources.length === 1)
-    return `${zonePrefix}${words.singular} ${formatChangedResource(first, change === "changed" ? "" : words[change])}`;
+    return `${zonePrefix}${words.singular} ${formatChangedResource(first, change === "changed" ? "" : words[change], words.valueName)}`;
   const many = formatCountedNoun(resources.length, words.singular, words.plural);
   return `${zonePrefix}${many} ${change === "changed" ? "changed" : words[change]}`;
 }
@@ -55,9 +58,14 @@ export function getChangeStyle(
 }
 
 /** Formats a resource's name with its old and new value. */
-export function formatChangedResource({ name, old, new: now }: ChangedResource, predicate = ""): string {
+export function formatChangedResource(
+  { name, old, new: now }: ChangedResource,
+  predicate = "",
+  valueName = "",
+): string {
+  const label = valueName === "" ? "" : `${valueName} `;
   let value = "";
-  if (old !== undefined && now !== undefined) value = `: ${old || "none"} -> ${now || "none"}`;
-  else if (old || now) value = ` (${old || now})`;
+  if (old !== undefined && now !== undefined) value = `: ${label}${old || "none"} -> ${now || "none"}`;
+  else if (old || now) value = ` (${label}${old || now})`;
   return toPrintable(`${normalizeRouteName(name)}${value}${predicate === "" ? "" : ` ${predicate}`}`);
 }

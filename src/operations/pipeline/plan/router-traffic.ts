@@ -19,7 +19,8 @@ import { formatNameList } from "#core/util/summarize-names";
 import { getRouterTrafficWaiver } from "./waivers.ts";
 
 const REDIRECTION_HINT =
-  "keep one gateway port on this router, and attach another router that routes to it; or add a localnet port to the switch";
+  "ovn-northd redirects traffic to the gateway only while a router has one gateway port; attach a second router that " +
+  "is peered with this one instead, or connect that switch to a physical network with a localnet port";
 
 /**
  * Returns one error for each cause of a loss on a router whose gateway ports change.

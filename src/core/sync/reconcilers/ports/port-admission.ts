@@ -107,12 +107,14 @@ function admitLocalPort(
   if (binding !== undefined && !view.isOwnRow(binding)) {
     // A port with a local router is registered under this zone's former name. The availability zone reconciler
     // reports that problem.
-    if (findLocalRouterIds(view, binding).length === 0)
-      warnPortNameTaken(
-        plan,
-        subject,
-        `port ${port.name} exists in this zone and in another zone: rename one of them`,
-      );
+    if (findLocalRouterIds(view, binding).length > 0) return null;
+    const owner = view.icSb.Availability_Zone.get(binding.availability_zone);
+    const other = owner === undefined ? "another zone" : `zone ${owner.name}`;
+    warnPortNameTaken(
+      plan,
+      subject,
+      `port ${port.name} is not registered, because ${other} already has a port with this name: rename the port`,
+    );
     return null;
   }
   if (binding !== undefined && view.isReassigned(binding))
