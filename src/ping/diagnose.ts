@@ -188,7 +188,7 @@ function explainNoReply({ target }: PingMeasurement, tunnel: TunnelPort, context
       cause: route?.cause ?? addressCause ?? "no-ipsec-association",
       hints: [...addressHints, ...hostHints],
     };
-  // The missing reply is no evidence against the underlay. The requests of the other gateway are not dropped.
+  // The missing reply does not indicate an underlay fault. The requests of the other gateway are not dropped.
   if (subnetHints.length > 0)
     return {
       cause: addressCause ?? "no-reply",

@@ -10,7 +10,7 @@ import { parseMatch } from "./match-parser.ts";
 import { listCandidateRules } from "./rule-index.ts";
 import { omitAddressOperands } from "./traffic-sources.ts";
 
-/** What a rule does to the packets that it matches. `unknown` stands for every action that is not simulated. */
+/** The effect of a rule on the packets that it matches. `unknown` stands for every action that is not simulated. */
 export type RuleVerdict = "allow" | "pass" | "drop" | "reroute" | "redirect" | "unknown";
 
 export interface MatchRule {

@@ -1,6 +1,6 @@
 /**
  * Finds the networks that have lost their physical hosts with a `localnet` port. A probe stands for any host of a
- * network, and a switch without VMs is no fault, so only a comparison of two states shows this loss.
+ * network, and a switch without VMs is not a fault, so only a comparison of two states shows this loss.
  */
 
 import type { PathCause } from "#analysis/paths/paths";

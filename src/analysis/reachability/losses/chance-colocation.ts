@@ -30,7 +30,7 @@ export function workedByChance(
   };
   return crossings.some(({ from, to }) => {
     const [first, second] = [locate(from), locate(to)];
-    // Paths between different gateways work while the switch redirects them, which is no chance.
+    // Paths between different gateways work while the switch redirects them, so they do not depend on colocation.
     return from.zone === to.zone && first.active === second.active && first.preferred !== second.preferred;
   });
 }

@@ -58,7 +58,7 @@ test("a static route through its port shows a network of an unreadable zone, and
   expect(count(omitNb(build(fixture), "az2")).unknown).toBe(2);
 });
 
-test("an inferred path is no reason to keep a zone", () => {
+test("an inferred path does not prevent the removal of a zone", () => {
   const state = ["az2", "az3"].reduce(omitNb, build());
   expect([...findZonePaths(state, "az3").unknown.keys()]).toEqual(["az1"]);
 });
