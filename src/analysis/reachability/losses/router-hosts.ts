@@ -65,7 +65,9 @@ function findHostAddress(view: ZoneView, router: LogicalRouter, network: EdgeNet
   if (isLinkLocal(prefix) && prefix.family === 6) return undefined;
   const preferred = prefix.length === 0 ? listProbeAddresses(INTERNET_PREFIXES[prefix.family]) : [];
   return [...preferred, ...listProbeAddresses(prefix)].find(
-    (address) => findEdgeNetwork(view, router, address) === network && !isRouterOwned(view, router, address),
+    (address) =>
+      findEdgeNetwork(view, router, address)?.prefix.length === prefix.length &&
+      !isRouterOwned(view, router, address),
   );
 }
 
