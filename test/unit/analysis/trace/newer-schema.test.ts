@@ -254,6 +254,20 @@ test.each<[string, string, FixtureMutation]>([
   expect(traceVms(extend([change, setRelease(1, "27.09.0")], null))).toBe("unknown");
 });
 
+test.each([
+  ["dscp", "reachable"],
+  ["new", "unknown"],
+])("with a new key in the schema of a map, a QoS rule with the action %s is %s", (action, verdict) => {
+  const rule = [
+    addNb(1, "QoS", { _uuid: "qos", direction: "from-lport", match: "ip4" }),
+    setNb(1, "Logical_Switch", "ls1", { qos_rules: ["qos"] }),
+  ];
+  const key = { type: "string", enum: ["set", ["dscp", "mark", "new"]] };
+  const type = { key, value: "integer", min: 0, max: "unlimited" };
+  const state = extend(rule, "nb.QoS", { column: "action", type, value: ["map", [[action, 1]]] });
+  expect(traceVms(state)).toBe(verdict);
+});
+
 test("a tunnel of a new type is unknown, and not missing", () => {
   const setType = (n: 1 | 2) => ["gw1", "gw2"].map((name) => setSb(n, "Encap", name, { type: "vxlan" }));
   const text = JSON.stringify(buildDumps([...setType(1), ...setType(2)], null));

@@ -1,7 +1,7 @@
 /** The results that depend on the zone's OVN release. The oracle's `recent-releases` test has the packets for them. */
 import { expect, test } from "vitest";
 import { planUpgrade } from "#analysis/compatibility/upgrade-plan";
-import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
+import { DOCTOR_CHECKS, getCheck, runChecks } from "#analysis/doctor/index";
 import { analyzeReachability } from "#analysis/reachability/index";
 import { parsePortMapping } from "#core/net/port-mappings";
 import type { Row } from "#test/harness/analysis/deployment-fixture";
@@ -181,6 +181,20 @@ test("a redirect of a whole network breaks its paths", () => {
   const setup = [onLr1({ ...redirect("lr1-ts1"), match: "ip4.dst == 10.0.1.0/24" }), setRelease(1, MAIN)];
   const verdicts = analyzeReachability(deploy(setup)).groups.map(({ verdict }) => verdict);
   expect(new Set(verdicts)).toEqual(new Set(["broken"]));
+});
+
+test.each([
+  ["fe80::1/64", ["IC0663"]],
+  ["fd00::1/64", []],
+  ["169.254.7.1/24", []],
+])("a redirect to a port with only the address %s is reported by %j", (network, codes) => {
+  const deployment = deploy([
+    setRouterPort(1, "lr1-ls1", { networks: [network] }),
+    onLr1(redirect("lr1-ls1")),
+    setRelease(1, MAIN),
+  ]);
+  const { findings } = runChecks(deployment, [getCheck("IC0663")], { withoutPaths: true });
+  expect(findings.map(({ code }) => code)).toEqual(codes);
 });
 
 test.each<[string, Row, string, string[], string]>([

@@ -2,8 +2,10 @@
 
 import { assert, expect, test } from "vitest";
 import { analyzeReachability } from "#analysis/reachability/index";
+import { listHosts } from "#analysis/reachability/losses/router-hosts";
 import { findRedirectChassis } from "#core/model/gateways/chassis";
 import type { DatabaseEdit } from "#core/model/tables/database-edit";
+import { formatAddress } from "#core/net/prefix";
 import { planChange, SimulatedDeployment } from "#operations/pipeline/index";
 import type { Row } from "#test/harness/analysis/deployment-fixture";
 import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
@@ -186,6 +188,27 @@ test.each<[string, FixtureMutation[], string[]]>([
     errors.map(({ waiver }) => waiver),
     JSON.stringify(errors),
   ).toEqual(waivers);
+});
+
+test("a NAT rule that its own check refuses adds no flows to the router's other losses", async () => {
+  const listErrors = async (...mutations: FixtureMutation[]) =>
+    (await planChange(buildState([EDGE, OFF_GATEWAY, ...mutations]), { edits: [attach("lre")] })).errors;
+  const errors = await listErrors(addNat("lre", nat("dnat", "203.0.113.5", "10.6.0.2")));
+  expect(errors.map(({ waiver }) => waiver)).toEqual([expect.stringMatching(/^IC0623:/), WAIVER]);
+  expect(errors.slice(1)).toEqual(await listErrors());
+});
+
+test.each<[string, string, FixtureMutation]>([
+  ["nothing", "198.51.100.2", () => null],
+  ["the router", "198.51.100.128", setRouterPort(1, "lre-outer", { networks: ["198.51.100.2/24"] })],
+  ["a NAT rule", "198.51.100.128", addNat("lre", nat("dnat", "198.51.100.2", "10.6.0.2"))],
+  ["a VIP", "198.51.100.128", addLoadBalancers(1, "lre", { vips: { "198.51.100.2:80": "10.6.0.2:8080" } })],
+])("if %s has the address 198.51.100.2, the host that stands for the uplink is %s", (_, host, mutation) => {
+  const { view } = requireZone(buildState([EDGE, mutation]));
+  const hosts = [...view.nb.Logical_Router]
+    .flatMap((router) => listHosts(view, router))
+    .filter(({ label }) => label === "198.51.100.0/24");
+  expect(hosts.map(({ address }) => formatAddress(address))).toEqual([host]);
 });
 
 test.each<[string, FixtureMutation, string[]]>([
