@@ -42,5 +42,14 @@ function mergeProblems(actual: readonly Problem[], limited: readonly Problem[]):
   const identify = ({ waiver, zone, text }: Problem) => waiver ?? `${zone} ${text}`;
   const known = new Set(actual.map(identify));
   const added = limited.filter((problem) => !known.has(identify(problem)));
-  return [...actual, ...added.map((problem) => ({ ...problem, hints: [...(problem.hints ?? []), HINT] }))];
+  // A problem whose cause is unknown has no fix, so it takes the one that applies if the limitation remains.
+  const fixes = new Map(limited.flatMap((own) => (own.hints?.length ? [[identify(own), own.hints]] : [])));
+  const addFix = (problem: Problem): Problem => {
+    const hints = problem.hints?.length ? undefined : fixes.get(identify(problem));
+    return hints === undefined ? problem : { ...problem, hints };
+  };
+  return [
+    ...actual.map(addFix),
+    ...added.map((problem) => ({ ...problem, hints: [...(problem.hints ?? []), HINT] })),
+  ];
 }

@@ -299,6 +299,9 @@ test("a release after the newest known one keeps the refusal of a second gateway
   const state = buildState([EDGE, OFF_GATEWAY, setRelease(1, "26.09.90")]);
   const { errors } = await planChange(state, { edits: [attach("lre")] });
   expect(errors.map(({ waiver }) => waiver)).toEqual([WAIVER]);
+  const known = await planChange(buildState([EDGE, OFF_GATEWAY]), { edits: [attach("lre")] });
+  expect(errors[0]?.hints).toHaveLength(1);
+  expect(errors[0]?.hints).toEqual(known.errors[0]?.hints);
 });
 
 test.each([
