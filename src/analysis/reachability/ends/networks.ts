@@ -4,9 +4,11 @@ import type { PathCause, PathNetwork } from "#analysis/paths/paths";
 import { findIntendedPort, getEdgeNetworks } from "#analysis/routing/edge-networks";
 import type { TraceService } from "#analysis/routing/packet";
 import type { Fault } from "#core/model/diagnostics/faults";
+import { isGatewayRouter } from "#core/model/gateways/chassis";
 import type { RowRef } from "#core/model/index";
 import {
   groupByKeys,
+  hasGatewayChassis,
   joinKey,
   listLoadBalancers,
   listOwnStaticRoutes,
@@ -15,10 +17,16 @@ import {
   networkKey,
   STATIC_ROUTES_BY_NETWORK,
 } from "#core/model/index";
-import { getRouterAddresses, isExternalPort, isOnPortNetwork } from "#core/model/routing/next-hops";
+import {
+  findAttachedSwitch,
+  getRouterAddresses,
+  isExternalPort,
+  isOnPortNetwork,
+} from "#core/model/routing/next-hops";
 import { getTracedProtocol, matchesDestination, translatesOnlySource } from "#core/model/tables/enumerations";
 import { isConnectedOrigin, isStaticOrigin } from "#core/model/tables/southbound-enumerations";
 import { isOnTransitSwitch } from "#core/model/transit/transit-ports";
+import { hasVmPort } from "#core/model/workloads/switch-ports";
 import { hostKey } from "#core/net/port-addresses";
 import type { Prefix } from "#core/net/prefix";
 import {
@@ -69,7 +77,7 @@ export interface NetworkState {
   /** The canonical text of `prefix`. */
   readonly key: string;
   /**
-   * - `connected`: a network of VMs. Apart from the networks of peers, only this kind is the source of routed paths.
+   * - `connected`: a network of VMs. `isSource` decides at which networks paths start.
    * - `external`: a connected physical network.
    * - `routed`: the destination of a route that leaves OVN's routers, or of a route of a zone that was not read.
    * - `service`: a VIP or a DNAT address.
@@ -203,8 +211,22 @@ export function isRoutable({ prefix }: Pick<NetworkState, "prefix">): boolean {
 }
 
 /** Checks whether paths start at a network. IC-SB does not show which routes of a peer lead to VMs. */
-export function isSource({ kind, peer, prefix }: NetworkState): boolean {
+export function isSource(network: NetworkState): boolean {
+  const { kind, peer, prefix } = network;
+  if (kind === "external") return hasRoutedVms(network);
   return kind === "connected" || kind === "host" || (peer !== undefined && prefix.length > 0);
+}
+
+/** Checks whether a physical network has VMs behind the router, as a tenant's VLAN does, instead of being its uplink. */
+function hasRoutedVms({ owner, key }: NetworkState): boolean {
+  if (owner === null) return false;
+  const { view, router } = owner;
+  const networks = getEdgeNetworks(view, router);
+  const port = networks.get(key)?.port;
+  if (port === undefined || hasGatewayChassis(port) || isGatewayRouter(router)) return false;
+  if (["0.0.0.0/0", "::/0"].some((route) => networks.get(route)?.port === port)) return false;
+  const ls = findAttachedSwitch(view, port);
+  return ls !== undefined && hasVmPort(view, ls);
 }
 
 export function describeAttachment(network: NetworkState): string {

@@ -3,8 +3,14 @@ import { expect, test } from "vitest";
 import { analyzeReachability, compareReachability } from "#analysis/reachability/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import type { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
-import type { ChainedMutation } from "#test/harness/analysis/fixture-mutations";
-import { setSwitchPort } from "#test/harness/analysis/fixture-mutations";
+import type { ChainedMutation, FixtureMutation } from "#test/harness/analysis/fixture-mutations";
+import {
+  addRoutes,
+  route,
+  setRouter,
+  setRouterPort,
+  setSwitchPort,
+} from "#test/harness/analysis/fixture-mutations";
 import { createDeploymentWithVms, runTrace, secureVmPorts } from "../trace/fixtures.ts";
 import { addPolicy, addRoutedNetworks, LEARNED_ROUTE, setRoutes } from "./fixtures.ts";
 
@@ -519,4 +525,19 @@ test.each<[string, string, Record<string, unknown>[]]>([
       options: { "ic-route-adv": "false", "ic-route-learn": "false" },
     });
   expect(summarize(fixture, "10.0.2.0/24")).toBe(expected);
+});
+
+test.each<[string, FixtureMutation, boolean]>([
+  ["with VMs", () => null, true],
+  ["without VMs", (f) => f.unlink("az2.nb", ["Logical_Switch", "ls2", "ports"], "vm2"), false],
+  ["with a default route", addRoutes(2, route("0.0.0.0/0", "10.0.2.254")), false],
+  ["on a gateway port", setRouterPort(2, "lr2-ls1", { gateway_chassis: ["lr2-gw"] }), false],
+  ["of a gateway router", setRouter(2, { options: { chassis: "gw2" } }), false],
+])("a provider network %s is a source of paths: %s", (_, mutate, expected) => {
+  const fixture = createDeploymentWithUplink();
+  mutate(fixture);
+  const sources = analyzeReachability(new DeploymentState(fixture.dumps)).groups.flatMap(
+    (group) => group.sources,
+  );
+  expect(sources.some(({ prefix }) => prefix === "10.0.2.0/24")).toBe(expected);
 });
