@@ -46,6 +46,10 @@ export interface Layout {
 /** The TCP port of all flows and load balancers. */
 export const SERVICE_PORT = 80;
 
+export function listHosts({ routers }: Layout): PacketHost[] {
+  return routers.flatMap(({ vms, outside }) => [...vms, ...(outside ? [outside] : [])]);
+}
+
 export function listChassis(zone: string): string[] {
   return [`${zone}-gw1`, `${zone}-gw2`];
 }

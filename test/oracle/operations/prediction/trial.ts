@@ -21,7 +21,7 @@ import type { Change } from "./changes.ts";
 import { drawDrain, drawLayoutChanges } from "./changes.ts";
 import { dependsOnHash, describeOutcome, findLossReport, getRefusalCause, listFlows } from "./flows.ts";
 import type { Layout, ZoneGateways } from "./layout.ts";
-import { listChassis } from "./layout.ts";
+import { listChassis, listHosts } from "./layout.ts";
 import { generatePlatformLayout } from "./platform-layout.ts";
 import { generateTenantLayout } from "./tenant-layout.ts";
 
@@ -138,9 +138,7 @@ export class Trial {
     return {
       zones: ZONES,
       chassisSettings: Object.fromEntries(hypervisors.map((name) => [name, { "ovn-is-interconn": "false" }])),
-      hosts: layouts.flatMap(({ routers }) =>
-        routers.flatMap(({ vms, outside }) => [...vms, ...(outside ? [outside] : [])]),
-      ),
+      hosts: layouts.flatMap(listHosts),
       steps: [
         layouts.flatMap(({ icCommands }) => icCommands.map((command) => `ic ${command}`)),
         // The commands of one zone form one transaction if they are consecutive.
@@ -237,10 +235,13 @@ export class Trial {
     observations: readonly [Observation, Observation],
     isShared: boolean,
   ): void {
+    const hostNames = listHosts(layout).map(({ name }) => name);
     let isHarmless = true;
     const unreported = flows.flatMap((flow) => {
       const [before, after] = observations.map(({ outcomes }) => outcomes.get(flow));
       if (!before?.works || after === undefined) return [];
+      // The layouts share a physical network and use the same addresses, so a request can reach another layout.
+      if (before.request !== null && !hostNames.includes(before.request.host)) return [];
       this.#counts.add("flows that worked before a change");
       if (describeOutcome(before) === describeOutcome(after)) return [];
       isHarmless = false;
@@ -275,12 +276,10 @@ export class Trial {
             .flatMap((own) => (own.seed === seed ? own.changes : []))
             .map((change) => `earlier: ${describeChange(change)}`)
         : []),
-      ...layout.routers
-        .flatMap(({ vms, outside }) => [...vms, ...(outside ? [outside] : [])])
-        .map(
-          ({ name, chassis, addresses }) =>
-            `${name} on ${chassis ?? "the physical network"}: ${addresses.join(" ")}`,
-        ),
+      ...listHosts(layout).map(
+        ({ name, chassis, addresses }) =>
+          `${name} on ${chassis ?? "the physical network"}: ${addresses.join(" ")}`,
+      ),
       ...layout.commands.filter(
         (command) => !/^\S+ (--may-exist|ls-add|lsp-|set Logical_Switch_Port \S+ type=router)/.test(command),
       ),
