@@ -51,8 +51,6 @@ export interface Tenant extends TenantRouter {
   readonly isGatewayRouter: boolean;
   /** The VM in network 1, which is also the next hop of routes. */
   readonly firstVm: Vm;
-  /** The VM in network 2, if that network has a localnet port. */
-  readonly providerVm: Vm | undefined;
   /** The router behind the tenant's own router, if any. */
   readonly inner: TenantRouter | null;
   readonly commands: readonly string[];
@@ -186,7 +184,6 @@ function generateTenant(
     networks: (hasSecondNetwork ? [1, 2] : [1]).flatMap(listPrefixes),
     transitLinks,
     firstVm,
-    providerVm: vlan === null ? undefined : vms[1],
     vms: [...vms, ...(inner?.vms ?? [])],
     inner,
     commands,

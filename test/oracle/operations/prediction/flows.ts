@@ -40,8 +40,7 @@ export function describeOutcome({ works, failedAt, request }: FlowOutcome): stri
 }
 
 /** The way in which a plan reports a loss. */
-export type LossReport =
-  "path" | "path from another network" | "warning" | "route" | "nat" | `refusal ${string}`;
+export type LossReport = "path" | "warning" | "route" | "nat" | `refusal ${string}`;
 
 /**
  * Returns how a plan has reported the loss of a flow, or null if it has not. Layouts use the same addresses, so only
@@ -60,8 +59,6 @@ export function findLossReport(
   const { routerNames } = layout;
   const paths = plan.paths.map((entry) => ({ ...entry, sets: selectOwnSets(layout, entry.sets) }));
   if (isNamedByPaths(paths, sent)) return "path";
-  if (listStandIns(layout, sent).some((packet) => isNamedByPaths(paths, packet)))
-    return "path from another network";
   const addresses = [sent.source, sent.destination, request?.source ?? ""];
   for (const { kind, effect, routers, items } of plan.impact) {
     if (!routers.some((name) => routerNames.includes(name))) continue;
@@ -97,18 +94,12 @@ export function dependsOnHash(
   return states.every((state) => {
     const groups = analyzeReachability(state).groups.filter(({ verdict }) => verdict === "partly-broken");
     const sets = selectOwnSets(layout, groups);
-    return [sent, ...listStandIns(layout, sent)].some((packet) => containsPath(sets, packet));
+    return containsPath(sets, sent);
   });
 }
 
 function selectOwnSets({ routerNames }: Layout, sets: readonly PathSet[]): PathSet[] {
   return sets.filter(({ sources }) => sources.some(({ router }) => routerNames.includes(router ?? "")));
-}
-
-/** No path starts at a provider network, so the router's first VM stands in for a VM on such a network. */
-function listStandIns({ routers }: Layout, sent: PacketHeader): PacketHeader[] {
-  const [firstVm] = routers.find((router) => router.providerAddresses?.includes(sent.source))?.vms ?? [];
-  return firstVm?.addresses.map((source) => ({ ...sent, source })) ?? [];
 }
 
 /** Returns the code of an error's check, or else the kind of its waiver. */

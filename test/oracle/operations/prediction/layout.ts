@@ -23,8 +23,6 @@ export interface LayoutRouter {
   readonly links: readonly TransitLink[];
   /** The VMs at or behind the router. */
   readonly vms: readonly PacketHost[];
-  /** The addresses of the VMs on networks that have a localnet port. The first VM is never among them. */
-  readonly providerAddresses?: readonly string[];
   /** The host on the uplink, if the router has one. */
   readonly outside: PacketHost | null;
   readonly floatingIps: readonly string[];

@@ -55,7 +55,6 @@ export function generateTenantLayout(dice: Dice, id: number, gateways: ZoneGatew
       prefixes: tenant.networks,
       links,
       vms: tenant.vms,
-      providerAddresses: tenant.providerVm?.addresses ?? [],
       outside,
       floatingIps,
       vips,
