@@ -4,13 +4,7 @@ import { analyzeReachability, compareReachability } from "#analysis/reachability
 import { DeploymentState } from "#deployment/state/deployment-state";
 import type { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 import type { ChainedMutation, FixtureMutation } from "#test/harness/analysis/fixture-mutations";
-import {
-  addRoutes,
-  route,
-  setRouter,
-  setRouterPort,
-  setSwitchPort,
-} from "#test/harness/analysis/fixture-mutations";
+import { addRoutes, route, setRouter, setSwitchPort } from "#test/harness/analysis/fixture-mutations";
 import { createDeploymentWithVms, runTrace, secureVmPorts } from "../trace/fixtures.ts";
 import { addPolicy, addRoutedNetworks, LEARNED_ROUTE, setRoutes } from "./fixtures.ts";
 
@@ -529,11 +523,19 @@ test.each<[string, string, Record<string, unknown>[]]>([
 
 test.each<[string, FixtureMutation, boolean]>([
   ["with VMs", () => null, true],
-  ["without VMs", (f) => f.unlink("az2.nb", ["Logical_Switch", "ls2", "ports"], "vm2"), false],
+  ["without VMs", setSwitchPort(2, "vm2", { type: "localport" }), false],
   ["with a default route", addRoutes(2, route("0.0.0.0/0", "10.0.2.254")), false],
-  ["on a gateway port", setRouterPort(2, "lr2-ls1", { gateway_chassis: ["lr2-gw"] }), false],
+  [
+    "on a gateway port",
+    (f) =>
+      f.append("az2.nb", ["Logical_Router_Port", "lr2-ls1", "gateway_chassis"], "Gateway_Chassis", {
+        name: "up",
+        chassis_name: "gw2",
+      }),
+    false,
+  ],
   ["of a gateway router", setRouter(2, { options: { chassis: "gw2" } }), false],
-])("a provider network %s is a source of paths: %s", (_, mutate, expected) => {
+])("decides whether paths start at a provider network %s", (_, mutate, expected) => {
   const fixture = createDeploymentWithUplink();
   mutate(fixture);
   const sources = analyzeReachability(new DeploymentState(fixture.dumps)).groups.flatMap(
