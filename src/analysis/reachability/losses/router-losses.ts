@@ -87,7 +87,8 @@ function findNewObstacle(
   const groupBySender = (paths: readonly PacketPath[]) =>
     groupByKeys(paths, ({ steps: [first] }) => [first?.kind === "port" ? first.chassis : null]);
   const current = groupBySender(newPaths);
-  const getKey = (obstacle: TraceObstacle) => `${obstacle.cause} ${obstacle.row?.uuid} ${obstacle.certain}`;
+  // An obstacle is not new if it only becomes certain, as it does when a change repairs an earlier, unknown one.
+  const getKey = ({ cause, row }: TraceObstacle) => `${cause} ${row?.uuid}`;
   const rule = flow?.rule;
   const isTranslated = ({ steps }: PacketPath) => steps.some(({ row }) => row.uuid === rule?.uuid);
   for (const [sender, paths] of groupBySender(oldPaths)) {

@@ -356,3 +356,15 @@ test.each([
     expect(Math.min(warnings.length, 1), JSON.stringify(warnings)).toBe(warningCount);
   },
 );
+
+test.each(["26.03.1", "26.09.90"])(
+  "on %s, the return to one gateway port is not refused",
+  async (release) => {
+    const snat = addNat("lre", nat("snat", "198.51.100.10", "10.6.0.0/24"));
+    const simulation = new SimulatedDeployment(buildState([EDGE, OFF_GATEWAY, snat, setRelease(1, release)]));
+    await simulation.apply(attach("lre"));
+    await simulation.converge();
+    const { errors } = await planChange(simulation.getState(), { edits: [clearGateways("new")] });
+    expect(errors.map(({ waiver }) => waiver)).not.toContain(WAIVER);
+  },
+);
