@@ -101,7 +101,8 @@ function findNewObstacle(
       .filter((obstacle) => !known.has(getKey(obstacle)));
     if (rule !== undefined && working.every(isTranslated) && !remaining.every(isTranslated)) {
       const text = `${rule.table === "NAT" ? "NAT rule" : "load balancer"} ${rule.name} no longer applies`;
-      return { cause: "not-translated", zone: after.zone.name, row: rule, text, certain: true };
+      const certain = working.some(({ obstacles }) => obstacles.length === 0);
+      return { cause: "not-translated", zone: after.zone.name, row: rule, text, certain };
     }
     if (added.length > 0) return added.find(({ certain }) => certain) ?? added[0];
   }
