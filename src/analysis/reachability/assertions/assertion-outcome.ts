@@ -56,7 +56,8 @@ export function createUnknownOutcome(cause: UnknownCause): AssertionOutcome {
 }
 
 /** Makes the final outcome of an assertion unknown if its proof depends on an unknown column. */
-export function applyUnknownColumn({ unknownColumn, ...outcome }: AssertionOutcome): AssertionOutcome {
+export function applyUnknownColumn(final: AssertionOutcome): AssertionOutcome {
+  const { unknownColumn, ...outcome } = final;
   if (unknownColumn === undefined) return outcome;
   return { ...outcome, ...createUnknownOutcome(unknownColumn), simulated: { state: outcome.state } };
 }
