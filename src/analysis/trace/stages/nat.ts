@@ -8,7 +8,13 @@ import { findForcedSource, skipsLoadBalancerReplies } from "#analysis/routing/fo
 import type { LogicalPorts } from "#analysis/routing/packet";
 import { isGatewayRouter } from "#core/model/gateways/chassis";
 import type { ZoneView } from "#core/model/index";
-import { hasGatewayChassis, listRouterPorts, memoizePerPass, routerRef } from "#core/model/index";
+import {
+  hasGatewayChassis,
+  listGatewayPorts,
+  listRouterPorts,
+  memoizePerPass,
+  routerRef,
+} from "#core/model/index";
 import { hasBehavior } from "#core/model/releases/releases";
 import { translatesBothWays, translatesDestination, translatesSource } from "#core/model/tables/enumerations";
 import { isSameAddress } from "#core/net/prefix";
@@ -289,9 +295,9 @@ function checkGatewayPortCount(trace: TraceState, router: LogicalRouter, { row }
  */
 export const listLoadBalancerPorts = memoizePerPass(
   (view: ZoneView, router: LogicalRouter): readonly LogicalRouterPort[] => {
-    const ports = listRouterPorts(view, router).filter(hasGatewayChassis);
+    const ports = listGatewayPorts(view, router);
     return isOldRelease(view)
-      ? ports.sort((left, right) => (left._uuid < right._uuid ? -1 : 1)).slice(0, 1)
+      ? ports.toSorted((left, right) => (left._uuid < right._uuid ? -1 : 1)).slice(0, 1)
       : ports;
   },
 );
