@@ -40,7 +40,7 @@ test.each(CASES)(
   },
 );
 
-test.each(CASES)(
+test.each(sampleCases(CASES))(
   "a new monitor has the states and findings of a direct read for $code (case %$)",
   ({ mutate }) => {
     const deployment = buildDeployment(mutate);

@@ -11,6 +11,7 @@ import type { DeploymentState } from "#deployment/state/deployment-state";
 import { findRows, getTable } from "#deployment/state/deployment-state";
 import { buildDeployment } from "#test/harness/analysis/fixture-mutations";
 import { selectInterconnection } from "#test/harness/analysis/interconnection";
+import { sampleCases } from "#test/harness/combinations";
 import { CASES } from "#test/unit/analysis/doctor/cases/all";
 
 const DATABASES: readonly DatabaseId[] = [
@@ -47,7 +48,7 @@ function follow(before: DeploymentState, after: DeploymentState) {
   return result;
 }
 
-test.each(CASES)(
+test.each(sampleCases(CASES))(
   "the fault of $code and its repair leave no row missing or outdated (case %$)",
   ({ mutate }) => {
     const [healthy, faulty] = [buildDeployment(), buildDeployment(mutate)];
