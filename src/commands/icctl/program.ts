@@ -1,7 +1,7 @@
 import { Command, CommanderError } from "commander";
 import { setKeyPairWarningHandler } from "ovsdb-client-ts/internal";
 import { formatHintLines } from "#commands/shared/hints";
-import { setDefaultComment } from "#core/connection/transaction-comment";
+import { setCommentedCommand } from "#core/connection/transaction-comment";
 import type { Clock } from "#core/util/clock";
 import { shellQuote, toPrintable } from "#core/util/printable";
 import { ProblemError } from "#core/util/problem";
@@ -32,7 +32,7 @@ export async function runCommandLine(
   clock?: Clock,
 ): Promise<void> {
   setCommandClock(clock);
-  setDefaultComment(`ovn-icctl: ${shellQuote(words)}`);
+  setCommentedCommand(`ovn-icctl: ${shellQuote(omitComment(words))}`);
   setKeyPairWarningHandler((text) => writeEscaped(2, `ovn-icctl: warning: ${toPrintable(text)}\n`));
   const program = await createProgram(subcommand);
   program.hook("preAction", (_, action) => {
@@ -54,6 +54,11 @@ export async function runCommandLine(
     recordFailure("failed", error);
     throw error;
   }
+}
+
+/** Removes `--comment TEXT`, because the log has that text after the command line, without a shell's quoting. */
+function omitComment(words: readonly string[]): string[] {
+  return words.filter((word, i) => !/^--comment(=|$)/.test(word) && words[i - 1] !== "--comment");
 }
 
 /** Returns the leading arguments that name a subcommand, such as `az` and `drain`. */

@@ -14,7 +14,7 @@ const MAX_NAME_CHARS = 100;
 
 /** The change to which a transaction belongs. */
 export interface CommentedChange {
-  /** Replaces the default text. */
+  /** The text of the user, such as a commit and its author. */
   readonly text: string | undefined;
   /** Returns undefined while the change has no plan yet. */
   getPlanDigest(): string | undefined;
@@ -23,11 +23,11 @@ export interface CommentedChange {
 /** A change also writes in its probes and rollbacks, and several changes can share their connections. */
 const currentChange = new AsyncLocalStorage<CommentedChange>();
 
-let defaultText = "ovn-ic-tools";
+let commandLine: string | undefined;
 
-/** Sets the text of all later comments of the process, except in a change that has its own. */
-export function setDefaultComment(text: string): void {
-  defaultText = text;
+/** Sets the command line with which all later comments of the process begin. */
+export function setCommentedCommand(text: string): void {
+  commandLine = text;
 }
 
 /** Makes each transaction that `work` starts name the change. */
@@ -48,7 +48,11 @@ export function getTransactionComment(): string {
     `host ${toPrintable(hostname(), MAX_NAME_CHARS)}`,
     ...(digest === undefined ? [] : [`plan ${digest}`]),
   ];
-  return `${toPrintable(redactUrls(change?.text ?? defaultText), MAX_TEXT_CHARS)} (${facts.join(", ")})`;
+  // Each part has its own limit, so that a long command line cannot displace the user's text.
+  const parts = [commandLine, change?.text].flatMap((part) =>
+    part ? toPrintable(redactUrls(part), MAX_TEXT_CHARS) : [],
+  );
+  return `${parts.join("; ") || "ovn-ic-tools"} (${facts.join(", ")})`;
 }
 
 /** Like `getTransactionComment`, as an operation of a `transact` request. */

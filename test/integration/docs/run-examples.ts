@@ -26,7 +26,7 @@ const VOLATILE_PATTERNS: readonly [RegExp, string][] = [
   [/\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(\.\d+)?Z?/g, "TIME"],
   [/\d+(\.\d+)? (ms|s|KiB|kB)\b/g, "SIZE"],
   [/\/tmp\/[\w./-]+/g, "PATH"],
-  [/^record \d+/gm, "RECORD"],
+  [/(?<= row "[^"]+" )\([0-9a-f]{8}\)/g, "ROW"],
   [/\(user .+, host .+, plan [0-9a-f]{64}\)/g, "AUTHOR"],
   // Port keys depend on the order in which the controllers register their ports.
   [/(?<=keys: datapath \d+, port )\d+/g, "KEY"],

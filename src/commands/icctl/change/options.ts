@@ -18,6 +18,7 @@ export interface WriteOptions extends QueryOptions {
   readonly yes?: boolean;
   readonly force?: boolean;
   readonly allow?: readonly string[];
+  readonly comment?: string;
   readonly verbose?: boolean;
   readonly commands?: boolean;
   readonly out?: string;
@@ -44,16 +45,17 @@ export function addLiveWriteOptions(command: Command): Command {
   return addPlanOptions(command.optionsGroup("Plan options:"));
 }
 
-/** Adds `--dry-run`, `--yes` and the options of `QueryOptions`. */
+/** Adds `--dry-run`, `--yes`, `--comment` and the options of `QueryOptions`. */
 export function addConfirmOptions(command: Command): Command {
   return addQueryOptions(addDryRunOptions(command), "connecting and for changes to take effect");
 }
 
-/** Adds `--dry-run` and `--yes`. */
+/** Adds `--dry-run`, `--yes` and `--comment`. */
 export function addDryRunOptions(command: Command): Command {
   return command
     .option("--dry-run", "Print the planned changes without writing; exit 2 if there are any")
-    .option("-y, --yes", "Do not ask for confirmation");
+    .option("-y, --yes", "Do not ask for confirmation")
+    .option("--comment <TEXT>", "Record TEXT in the databases' logs, such as a commit and its author");
 }
 
 /** Adds the options for reviewing, saving and force-applying a plan. */

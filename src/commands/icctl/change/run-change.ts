@@ -50,7 +50,7 @@ export async function runOperation<Result extends ChangeResult>(
   options: RunChangeOptions,
   operation: (options: ChangeOptions) => Promise<Result>,
 ): Promise<{ readonly result: Result; readonly exitStatus: number }> {
-  const { force, allow, dryRun = false, out, overwrite = false, plan: planFile } = options;
+  const { force, allow, comment, dryRun = false, out, overwrite = false, plan: planFile } = options;
   if (out !== undefined && !dryRun) throw new CommandError("--out requires --dry-run");
   if (out === STANDARD_STREAM)
     throw new CommandError("--out needs a file", {
@@ -65,6 +65,7 @@ export async function runOperation<Result extends ChangeResult>(
     const run = omitUndefined({
       force,
       allow,
+      comment,
       mutedFindings: omitExpiredMutes(mutes, new Date()).flatMap(({ ids }) => ids),
       dryRun,
       expectedDigest,

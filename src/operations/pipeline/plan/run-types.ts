@@ -170,7 +170,8 @@ export interface ChangeOptions<Plan extends PreparedPlan = EditPlan> {
   readonly expectedDigest?: string;
   /**
    * The text that the servers log with each transaction, such as a ticket number. It is shortened to 900 characters,
-   * and followed by the user, the host and the plan's digest. Default: `ovn-ic-tools`.
+   * and its control characters are escaped. The user, the host and the plan's digest follow it. It is not part of the
+   * digest. Default: `ovn-ic-tools`.
    */
   readonly comment?: string | undefined;
   /** @internal The plan that has `expectedDigest`. A drain or undrain is limited to its ports. */

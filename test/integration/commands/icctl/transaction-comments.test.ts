@@ -23,16 +23,17 @@ function followLog(file: string): () => string[] {
 
 const followIcNb = ({ dir }: Sandbox) => followLog(join(dir, "ic/ovn_ic_nb_db.db"));
 
-test("every write of a command, including its probes, names the command, both users, the host and the plan", async () => {
+test("every write of a command, including its probes, names the command, its text, both users, the host and the plan", async () => {
   const { sandbox, settled } = await startTwoZones();
   for (const n of [1, 2]) await setGateway(sandbox, `az${n}`, `gw${n}`);
   await settled();
   const [readNb, readIcNb] = [followLog(join(sandbox.dir, "az1/ovnnb_db.db")), followIcNb(sandbox)];
   const args = ["detach", "az1/lr1", "ts1", "--yes", "--json"];
+  const text = "1a2b3c by Zoë <zoe@example.com>\nit's $HOME\u001b";
   const env = { ...process.env, ...sandbox.env, SUDO_USER: "ops" };
-  const { stdout, status } = await runProgram([...OVN_ICCTL_COMMAND, ...args], env);
+  const { stdout, status } = await runProgram([...OVN_ICCTL_COMMAND, ...args, "--comment", text], env);
   expect(status).toBe(0);
-  const author = `ovn-icctl: ${args.join(" ")} (user ops as ${USER}, host ${hostname()}`;
+  const author = `ovn-icctl: ${args.join(" ")}; 1a2b3c by Zoë <zoe@example.com>\\nit's $HOME\\x1b (user ops as ${USER}, host ${hostname()}`;
   const planned = `${author}, plan ${JSON.parse(stdout).digest})`;
   const isOwn = (comment: string) => !/^ovn-(northd|ic)(:|$)/.test(comment);
   // The probe of ovn-northd precedes the plan, and the wait for the logical flows follows the change.

@@ -47,7 +47,16 @@ interface Options extends ComparisonOptions, MonitorSourceOptions, WriteOptions 
   readonly failOn: FailOnSeverity;
 }
 
-const FIX_ONLY_OPTIONS = ["dryRun", "force", "allow", "commands", "out", "overwrite", "plan"] as const;
+const FIX_ONLY_OPTIONS = [
+  "dryRun",
+  "force",
+  "allow",
+  "comment",
+  "commands",
+  "out",
+  "overwrite",
+  "plan",
+] as const;
 
 export function doctorCommand(): Command {
   const command = new Command("doctor")

@@ -25,7 +25,7 @@ type RbacResult = ChangeResult<RbacPlan>;
  */
 export async function reportRbacChange(
   command: string,
-  { json = false, force = false, dryRun = false, yes = false }: WriteOptions,
+  { json = false, force = false, dryRun = false, yes = false, comment }: WriteOptions,
   operation: (options: ChangeOptions<RbacPlan>) => Promise<RbacResult>,
 ): Promise<number> {
   const palette = await selectPalette(process.stderr, process.env);
@@ -40,7 +40,7 @@ export async function reportRbacChange(
     ...(!yes && { confirm: confirmChanges }),
   };
   showProgress("Planning the changes");
-  const result = await operation({ force, dryRun, reporter }).catch((error: unknown) => {
+  const result = await operation({ force, dryRun, comment, reporter }).catch((error: unknown) => {
     if (!(error instanceof ChangeError)) throw error;
     // The cast is safe because the error comes from `operation`.
     const failed = error.result as RbacResult;
