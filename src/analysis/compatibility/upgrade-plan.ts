@@ -20,7 +20,7 @@ export interface UpgradeStep {
   /** null for the IC databases. */
   readonly zone: string | null;
   /** The conflicts that start with this step. Those that lose traffic or changes are errors. */
-  readonly findings: readonly Required<Omit<Problem, "code" | "errorCode" | "waiver">>[];
+  readonly findings: readonly Required<Pick<Problem, "zone" | "severity" | "text" | "hints" | "fix">>[];
 }
 
 /** The result of `planUpgrade`. See `upgrade` in json-schema/doctor.json. */

@@ -88,6 +88,8 @@ export interface Problem {
   readonly errorCode?: ErrorCode;
   /** The entry of `ChangeOptions.allow` that waives this error of a plan. Without one, only `force` overrides it. */
   readonly waiver?: string;
+  /** @internal Whether this warning is shown before its plan, because the plan would mislead without it. */
+  readonly isLeading?: boolean;
   /** The next things to check or to do, in order. */
   readonly hints?: readonly Hint[];
   /** The commands that fix the problem, in order. */

@@ -20,6 +20,7 @@ import type { Claim } from "./claims.ts";
 import { findExistingPort, findRouter, findWithdrawnPort, listAttachedPorts } from "./existing-ports.ts";
 import { withLocation } from "./location.ts";
 import type { Manifest } from "./manifest.ts";
+import { listOrphanedReservations } from "./missing-routers.ts";
 import type { MisplacedPort, RenumberedPort } from "./renumbering.ts";
 import {
   describeRenumbering,
@@ -259,6 +260,7 @@ function listReleasedAddresses(session: ChangeSession, request: ZoneRequest): Ro
   if (view === undefined) return [];
   const obsolete = prune ? listObsoleteAttachments(session.openZone("nb", zone).draft(), request) : [];
   return [
+    ...listOrphanedReservations(view, request),
     ...obsolete.map(({ router, transitSwitch, port }) => ({
       transitSwitch,
       owner: getReservationOwner({ zone, router: router.name }),

@@ -2,14 +2,11 @@ import { GATEWAY_LOAD_TABLES } from "#core/model/gateways/gateways";
 import { is, requireArguments } from "#core/util/arguments";
 import { groupByKeys } from "#core/util/group-by";
 import { createUnknownNameError } from "#core/util/known-names";
-import { compareNatural } from "#core/util/natural-order";
 import { findClosestMatch } from "#core/util/nearest";
-import { shellQuote } from "#core/util/printable";
 import type { Problem } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
-import { suggestCommand } from "#core/util/suggested-commands";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import { isLoaded, isPeer } from "#deployment/state/deployment-state";
+import { isLoaded } from "#deployment/state/deployment-state";
 import { mayRequestKey } from "../attach/attach.ts";
 import { copyGatewayOrders } from "../attach/gateway-order.ts";
 import { getDefaultPortNames } from "../attach/port-names.ts";
@@ -28,21 +25,23 @@ import { allocateAddresses } from "./allocate-addresses.ts";
 import { planIcApply, planIcPrune } from "./apply-ic.ts";
 import type { ZoneRequest } from "./apply-zone.ts";
 import { listDesiredAttachments, planChassisGroupPrune, planZoneApply } from "./apply-zone.ts";
+import { findAssertionDrift } from "./assertion-drift.ts";
 import { listClaims, requireDistinctNames } from "./claims.ts";
 import type { Drift } from "./drift.ts";
-import { findDrift } from "./drift.ts";
 import { findExistingPort, findRouter, findWithdrawnPort } from "./existing-ports.ts";
+import { findDrift } from "./find-drift.ts";
 import type { LocatedProblem } from "./location.ts";
 import { ManifestError, withLocation } from "./location.ts";
 import type { Manifest } from "./manifest.ts";
 import { getManifestName } from "./manifest.ts";
+import { findMissingManifests, markIncompletePrune } from "./missing-manifests.ts";
+import { suspendMissingRouters } from "./missing-routers.ts";
 import { describeObsoleteObjects, findReplacedManifests, listObsoleteObjects } from "./obsolete-objects.ts";
-import { checkDeletedManifests, toEmptyManifest } from "./offboarding.ts";
+import { checkDeletedManifests, findUnusedNames, toEmptyManifest } from "./offboarding.ts";
 import { getCreator } from "./ownership.ts";
 import { requireKnownReferences, requireSharedTransits } from "./references.ts";
 import { findStrandedAddresses } from "./stranded-addresses.ts";
-import { listAllOwners } from "./tenant-rows.ts";
-import { findAttachmentErrors, findDrainWarnings, findIcErrors, findUnmanagedOptions } from "./validate.ts";
+import { findAttachmentErrors, findDrainWarnings, findIcErrors } from "./validate.ts";
 import { omitOtherZones, retainAssertedSwitches, retainSharedRows, selectZones } from "./zone-part.ts";
 
 /** The options of `applyManifest`. */
@@ -55,7 +54,10 @@ export interface ApplyManifestOptions extends ChangeOptions {
   readonly adopt?: boolean | undefined;
   /** Removes everything that the manifests' names own, instead of applying them. Implies `prune`. Default: false. */
   readonly delete?: boolean;
-  /** Warns about the other manifests that own objects or keys, except for `ignore_owners`. Default: false. */
+  /**
+   * Treats the manifests as a whole directory, and reports the further kinds of `Drift`, such as the other manifests
+   * that own objects or keys. A prune that leaves their objects in place is `incomplete`. Default: false.
+   */
   readonly reportOtherOwners?: boolean | undefined;
   /** Returns the source of a manifest's entry for error messages, such as `red.yaml:4:3`. Default: none is named. */
   readonly locate?: ((manifest: string, ...path: string[]) => string) | undefined;
@@ -102,19 +104,22 @@ export async function applyManifest(
     .map((content, i) => parseManifest(content, () => `invalid manifest ${i + 1}`));
   try {
     requireDistinctNames(manifests);
-    let otherOwners: string[] = [];
     let drift: readonly Drift[] = [];
     const build = async () => {
       const isDenied = await isReservationDenied(session);
       await addManifestRows(session, manifests);
       if (options.delete) return buildDeletion(session, manifests, options, isDenied);
-      if (options.reportOtherOwners) otherOwners = listOtherOwners(session.deployment(), manifests);
-      const request = await buildRequest(session, manifests, options, { isDenied, otherOwners });
+      const request = await buildRequest(session, manifests, options, isDenied);
       ({ drift } = request);
       return request;
     };
     const result = await applyChange(session, build, options);
-    return { ...result, otherOwners, drift };
+    const otherOwners = drift.flatMap(({ kind, manifest: name }) =>
+      kind === "missing-manifest" ? name : [],
+    );
+    const verification =
+      result.verification && markIncompletePrune(result.verification, options.prune ? otherOwners : []);
+    return { ...result, verification, otherOwners, drift };
   } catch (error) {
     if (!(error instanceof ManifestError) || options.locate === undefined) throw error;
     throw new ProblemError(`${options.locate(...error.location)}: ${error.message}`, {
@@ -163,9 +168,9 @@ async function buildRequest(
   session: ChangeSession,
   shared: readonly Manifest[],
   options: ApplyManifestOptions,
-  { isDenied, otherOwners }: { readonly isDenied: boolean; readonly otherOwners: readonly string[] },
+  isDenied: boolean,
 ): Promise<ChangeRequest & Pick<ApplyManifestResult, "drift">> {
-  const { prune = false, adopt = false } = options;
+  const { prune = false, adopt = false, reportOtherOwners: isComplete = false, locate } = options;
   const deployment = session.deployment();
   const { zones: selected } = options;
   const manifests = selected ? shared.map((manifest) => omitOtherZones(manifest, selected)) : shared;
@@ -180,23 +185,20 @@ async function buildRequest(
   // A zone that a manifest omits may still have keys and rows from an earlier version of the manifest.
   for (const state of deployment.zones.values()) {
     const zone = state.name;
-    if (isPeer(state) || selected?.includes(zone) === false) continue;
-    if (!isLoaded(state)) {
-      warnings.push({
-        zone,
-        text: "cannot read the zone; settings previously applied from this manifest are left unchanged",
-      });
-      continue;
-    }
+    if (!isLoaded(state) || selected?.includes(zone) === false) continue;
     const { view } = state;
-    const specs = new Map(
+    const sections = new Map(
       manifests.map((manifest) => [getManifestName(manifest), manifest.zones?.[zone] ?? {}]),
     );
+    const { specs, suspended = [] } = isComplete
+      ? suspendMissingRouters(deployment, zone, sections)
+      : { specs: sections };
     const attachments = listDesiredAttachments(specs);
     const request = {
       zone,
       specs,
       attachments,
+      suspended,
       prune,
       defaultGateways: session.suggestGateways(zone),
       requestsKey: (transitSwitch: string) => mayRequestKey(state, transitSwitch),
@@ -219,26 +221,16 @@ async function buildRequest(
   requireSharedTransits(deployment, planned, manifests, requests);
   const deletions = prune ? [...zones.map(planChassisGroupPrune), planIcPrune(retained)] : [];
   const obsolete = listObsoleteObjects(session, retained, zones);
-  errors.push(findReplacedManifests(deployment, shared, obsolete));
+  errors.push(findReplacedManifests(deployment, shared, obsolete, requests));
   errors.push(findStrandedAddresses(deployment, allocation, prune ? obsolete : []));
   const adoption = adopt ? planAdoption(deployment, claims, zones) : null;
   const owned = selectOwnedClaims(claims, adopt);
-  if (options.dryRun) warnings.push(findUnmanagedOptions(deployment, requests, owned));
+  const context = { deployment, planned, requests, zones: selected, claims, owned, isComplete, locate };
+  const differences = findDrift(context, options.dryRun === true);
+  warnings.push(differences.warnings);
   warnings.push(adoption?.warnings ?? findUnownedObjects(claims));
   if (prune) warnings.push(findUnusedNames(deployment, manifests));
-  warnings.push(allocation.warnings, describeOtherOwners(otherOwners, selected));
-  const { locate } = options;
-  const drift = findDrift({
-    deployment,
-    planned,
-    requests,
-    zones: selected,
-    claims,
-    owned,
-    otherOwners,
-    locate,
-  });
-  warnings.unshift(drift);
+  warnings.push(allocation.warnings);
   const listEdits = (parts: readonly ZoneRequest[]) => [
     icEdit,
     ...parts.map(planZoneApply),
@@ -247,14 +239,20 @@ async function buildRequest(
   const unassigned = zones.flatMap((request) => listUnassignedPorts(deployment, request));
   const copied = await copyGatewayOrders(session, unassigned, listEdits(zones));
   const copiedGateways = new Map(Array.from(copied, ([{ attachment }, gateways]) => [attachment, gateways]));
+  const edits = [...listEdits(zones.map((request) => ({ ...request, copiedGateways }))), ...deletions];
+  const drift = [
+    ...(isComplete ? findMissingManifests(deployment, shared) : []),
+    ...differences.drift,
+    ...(await findAssertionDrift(context, shared, edits)),
+  ];
   return {
     drift,
-    edits: [...listEdits(zones.map((request) => ({ ...request, copiedGateways }))), ...deletions],
+    edits,
     errors: [
       ...errors.flat().map((error) => addSourceHint(error, options)),
       ...findSharedGroupErrors(claims),
     ],
-    warnings: [...warnings.flat(), ...(prune ? [] : describeObsoleteObjects(obsolete))],
+    warnings: [...drift, ...warnings.flat(), ...(prune ? [] : describeObsoleteObjects(obsolete))],
     scopes: manifests.flatMap((manifest) => listScopes(manifest, prune)),
     detachments: prune ? manifests.flatMap(listPossibleDetachments) : [],
   };
@@ -295,8 +293,8 @@ async function buildDeletion(
   const request = await buildRequest(
     session,
     empty,
-    { ...options, prune: true },
-    { isDenied, otherOwners: [] },
+    { ...options, prune: true, reportOtherOwners: false },
+    isDenied,
   );
   return { ...request, warnings: [...warnings, ...(request.warnings ?? [])] };
 }
@@ -304,53 +302,6 @@ async function buildDeletion(
 /** The source is not part of the text, because the digest of a saved plan must not depend on file names. */
 function addSourceHint({ location, ...problem }: LocatedProblem, { locate }: ApplyManifestOptions): Problem {
   return locate ? { ...problem, hints: [...(problem.hints ?? []), `see ${locate(...location)}`] } : problem;
-}
-
-/**
- * Lists the manifests that own rows or keys, but are neither in `manifests` nor matched by `ignore_owners`.
- * Their objects are never pruned, because their files can be in another repository.
- */
-function listOtherOwners(deployment: DeploymentState, manifests: readonly Manifest[]): string[] {
-  const names = new Set(manifests.map(getManifestName));
-  const patterns = manifests.flatMap(({ ignore_owners = [] }) => ignore_owners);
-  const isIgnored = (owner: string) =>
-    patterns.some((pattern) =>
-      pattern.endsWith("*") ? owner.startsWith(pattern.slice(0, -1)) : owner === pattern,
-    );
-  return [...listAllOwners(deployment)]
-    .filter((owner) => !names.has(owner) && !isIgnored(owner))
-    .sort(compareNatural);
-}
-
-function describeOtherOwners(owners: readonly string[], zones: readonly string[] | undefined): Problem[] {
-  const command = suggestCommand("apply", "--prune", ...(zones ? ["--zone", zones.join()] : []));
-  return owners.map((name) => ({
-    zone: null,
-    text: `manifest "${name}" owns objects or settings, but has no file here`,
-    // The command uses `<(...)` instead of a pipe, because the confirmation prompt needs standard input.
-    hints: [
-      `to remove them: ${command} <(${shellQuote(["echo", JSON.stringify({ version: 1, name })])})`,
-      "if the file is in another repository, add the name to ignore_owners in a manifest here",
-    ],
-  }));
-}
-
-/** Reports manifests that have only a name and own no objects, because a wrong name would silently prune nothing. */
-function findUnusedNames(deployment: DeploymentState, manifests: readonly Manifest[]): Problem[] {
-  let owners: ReadonlySet<string> | undefined;
-  return manifests.flatMap((manifest) => {
-    const { version: _version, name, ...sections } = manifest;
-    if (name === undefined || Object.values(sections).some((section) => section !== undefined)) return [];
-    owners ??= listAllOwners(deployment);
-    if (owners.has(name)) return [];
-    return {
-      zone: null,
-      text: `manifest "${name}" owns no transit switches or ports to prune`,
-      hints: [
-        "unless it was already removed, check its name; the owner of an object is in external_ids:ovn-ic-apply",
-      ],
-    };
-  });
 }
 
 /**

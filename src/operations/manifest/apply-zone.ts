@@ -27,6 +27,8 @@ export interface ZoneRequest {
   readonly specs: ReadonlyMap<string, ZoneManifest>;
   /** The attachments of `specs`. A new port must have addresses. */
   readonly attachments: readonly DesiredAttachment[];
+  /** The attachments of missing routers, which `specs` omits. Their rows are left unchanged. Default: none. */
+  readonly suspended?: readonly SuspendedAttachment[];
   /** Whether to delete attachments that belong to the manifests but are no longer listed in them. */
   readonly prune: boolean;
   /** The zone's interconnection gateways, in order of preference. */
@@ -44,6 +46,12 @@ export interface DesiredAttachment {
   readonly router: string;
   readonly transitSwitch: string;
   readonly spec: AttachmentManifest;
+}
+
+/** An attachment whose router no longer exists. */
+export interface SuspendedAttachment extends DesiredAttachment {
+  /** The switch port that remains of it, if there is one. */
+  readonly switchPort: Uuid<"Logical_Switch_Port"> | undefined;
 }
 
 export function locateAttachment(
@@ -105,8 +113,8 @@ function applyZone(txn: NbTransaction, request: ZoneRequest): void {
   // same applies to the attachment's router and zone if the manifest omits them too. Without these filters,
   // the attachment would start to exchange routes that are currently blocked.
   const retained = new Set<string>();
-  for (const { owner, router, transitSwitch, port } of listObsoleteAttachments(txn, request))
-    if (prune) removeAttachment(txn, router.name, transitSwitch, port.name);
+  for (const { owner, router, transitSwitch, port, isSuspended } of listUndeclaredAttachments(txn, request))
+    if (prune && !isSuspended) removeAttachment(txn, router.name, transitSwitch, port.name);
     else
       for (const { _uuid } of [port, router, ...txn.rows("NB_Global")]) retained.add(joinKey(_uuid, owner));
 
@@ -241,6 +249,12 @@ export interface ObsoleteAttachment {
 
 /** Returns the attachments that belong to the manifests but are no longer listed in them. */
 export function listObsoleteAttachments(txn: NbTransaction, request: ZoneRequest): ObsoleteAttachment[] {
+  return listUndeclaredAttachments(txn, request).filter(({ isSuspended }) => !isSuspended);
+}
+
+/** Like `listObsoleteAttachments`, but includes the ports of a router that is missing because it was renamed. */
+function listUndeclaredAttachments(txn: NbTransaction, request: ZoneRequest) {
+  const suspended = new Set(request.suspended?.map(({ switchPort }) => switchPort));
   const isDeclared = createPortMatcher(request.attachments);
   const routerByPort = new Map(
     [...txn.rows("Logical_Router")].flatMap((router) => router.ports.map((uuid) => [uuid, router])),
@@ -255,20 +269,22 @@ export function listObsoleteAttachments(txn: NbTransaction, request: ZoneRequest
       const [port] = txn.find("Logical_Router_Port", "name", ROUTER_PORT_OPTION.get(switchPort) ?? "");
       const router = port && routerByPort.get(port._uuid);
       if (port === undefined || router === undefined) return [];
-      return isDeclared(router.name, transitSwitch, port.name) ? [] : { owner, router, transitSwitch, port };
+      if (isDeclared(router.name, transitSwitch, port.name)) return [];
+      return { owner, router, transitSwitch, port, isSuspended: suspended.has(uuid) };
     });
   });
 }
 
 /** Deletes the manifests' switch ports whose router port no longer exists. */
 function pruneOrphanedSwitchPorts(txn: NbTransaction, request: ZoneRequest): void {
+  const suspended = new Set(request.suspended?.map(({ switchPort }) => switchPort));
   for (const ls of [...txn.rows("Logical_Switch")]) {
     if (!TRANSIT_SWITCH_KEY.has(ls)) continue;
     const orphans = ls.ports.filter((uuid) => {
       const port = txn.get("Logical_Switch_Port", uuid);
       if (port === undefined || findRequestOwner(request, port) === undefined) return false;
       const [routerPort] = txn.find("Logical_Router_Port", "name", ROUTER_PORT_OPTION.get(port) ?? "");
-      return routerPort === undefined;
+      return routerPort === undefined && !suspended.has(uuid);
     });
     if (orphans.length > 0) txn.mutate("Logical_Switch", ls._uuid, "ports", "delete", orphans);
   }
@@ -309,9 +325,10 @@ export function planChassisGroupPrune(request: ZoneRequest): DatabaseEdit<"nb"> 
 /** Returns the unused HA chassis groups that belong to the manifests but are no longer listed in them. */
 export function listObsoleteChassisGroups(txn: NbTransaction, request: ZoneRequest): HAChassisGroup[] {
   const used = new Set([...txn.rows("Logical_Router_Port")].map((port) => port.ha_chassis_group));
-  const listed = new Set(
-    [...request.specs.values()].flatMap((spec) => Object.keys(spec.ha_chassis_groups ?? {})),
-  );
+  const listed = new Set([
+    ...[...request.specs.values()].flatMap((spec) => Object.keys(spec.ha_chassis_groups ?? {})),
+    ...(request.suspended ?? []).flatMap(({ spec }) => spec.ha_chassis_group ?? []),
+  ]);
   return [...txn.rows("HA_Chassis_Group")].filter(
     (group) =>
       findRequestOwner(request, group) !== undefined && !used.has(group._uuid) && !listed.has(group.name),

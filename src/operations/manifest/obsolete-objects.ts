@@ -13,6 +13,7 @@ import { findExistingPort, findWithdrawnPort } from "./existing-ports.ts";
 import type { LocatedProblem } from "./location.ts";
 import type { Manifest } from "./manifest.ts";
 import { getManifestName, listsObjects } from "./manifest.ts";
+import { findFormerPort } from "./missing-routers.ts";
 import type { ManifestObject } from "./ownership.ts";
 import { getCreator } from "./ownership.ts";
 
@@ -71,16 +72,19 @@ export function describeObsoleteObjects(objects: readonly ManifestObject[]): Pro
  * next prune of either would delete the other. HA chassis groups do not count, because tenants can share them.
  *
  * @param manifests the whole manifests, including the zones that are not applied
+ * @param requests their suspended attachments count as listed objects of the name
  */
 export function findReplacedManifests(
   deployment: DeploymentState,
   manifests: readonly Manifest[],
   obsolete: readonly ManifestObject[],
+  requests: readonly ZoneRequest[] = [],
 ): LocatedProblem[] {
+  const suspending = new Set(requests.flatMap(({ suspended = [] }) => suspended.map(({ owner }) => owner)));
   return manifests.flatMap((manifest) => {
     const name = getManifestName(manifest);
     const lost = obsolete.filter(({ kind, owner }) => owner === name && kind !== "groups");
-    if (lost.length === 0 || !listsObjects(manifest)) return [];
+    if (lost.length === 0 || !listsObjects(manifest) || suspending.has(name)) return [];
     if (listsOwnIcRow(deployment, manifest) || listsOwnAttachment(deployment, manifest)) return [];
     return {
       zone: null,
@@ -111,7 +115,8 @@ function listsOwnAttachment({ ic, loadedZones }: DeploymentState, manifest: Mani
       const view = loadedZones.get(zone)?.view;
       if (view !== undefined) {
         const port = findExistingPort(view, attachment) ?? findWithdrawnPort(view, attachment);
-        return port !== undefined && getCreator("Logical_Switch_Port", port.switchPort) === name;
+        if (port === undefined) return findFormerPort(view, zone, attachment) !== undefined;
+        return getCreator("Logical_Switch_Port", port.switchPort) === name;
       }
       // The owner of a peer's port cannot be read, but a reservation shows that the port is not new.
       const ids = ic.icNbIndexes.transitSwitchByName.get(attachment.transitSwitch)?.external_ids;

@@ -1,4 +1,4 @@
-/** Checks that a manifest describes the objects that its deletion removes. */
+/** Checks the removal of everything that a name owns, by a deletion or by the prune of an emptied manifest. */
 
 import { TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
 import { groupByKeys } from "#core/util/group-by";
@@ -14,6 +14,7 @@ import { getManifestName, listsObjects } from "./manifest.ts";
 import { summarizeObjects } from "./obsolete-objects.ts";
 import type { ManifestObject } from "./ownership.ts";
 import { getCreator } from "./ownership.ts";
+import { listAllOwners } from "./tenant-rows.ts";
 
 /** Returns the manifest that, with a prune, removes everything that the name of `manifest` owns. */
 export function toEmptyManifest(manifest: Manifest): Manifest {
@@ -64,6 +65,24 @@ export function checkDeletedManifests(
           : [`to delete everything that "${name}" owns, pass a manifest with only version and name`]),
       ],
     });
+  });
+}
+
+/** Reports manifests that have only a name and own no objects, because a wrong name would silently prune nothing. */
+export function findUnusedNames(deployment: DeploymentState, manifests: readonly Manifest[]): Problem[] {
+  let owners: ReadonlySet<string> | undefined;
+  return manifests.flatMap((manifest) => {
+    const { version: _version, name, ...sections } = manifest;
+    if (name === undefined || Object.values(sections).some((section) => section !== undefined)) return [];
+    owners ??= listAllOwners(deployment);
+    if (owners.has(name)) return [];
+    return {
+      zone: null,
+      text: `manifest "${name}" owns no transit switches or ports to prune`,
+      hints: [
+        "if it was offboarded, delete its file; otherwise, check its name: the owner of an object is in external_ids:ovn-ic-apply",
+      ],
+    };
   });
 }
 

@@ -2,7 +2,7 @@
 // result.
 
 import type { ZoneView } from "#core/model/index";
-import { groupByKeys, isDrained } from "#core/model/index";
+import { isDrained } from "#core/model/index";
 import { parsePrefix } from "#core/net/prefix";
 import {
   ADVERTISE_OPTION,
@@ -18,12 +18,10 @@ import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-s
 import { findTagRuleErrors } from "../attach/attach-checks.ts";
 import type { ZoneRequest } from "./apply-zone.ts";
 import { locateAttachment } from "./apply-zone.ts";
-import type { Claim } from "./claims.ts";
-import { findExistingPort, findRouter, listAttachedPorts } from "./existing-ports.ts";
+import { findExistingPort } from "./existing-ports.ts";
 import type { LocatedProblem } from "./location.ts";
-import type { KeyValues, Manifest, ZoneManifest } from "./manifest.ts";
+import type { KeyValues, Manifest } from "./manifest.ts";
 import { getManifestName } from "./manifest.ts";
-import { isOwnedOption } from "./ownership.ts";
 
 /** The options of IC_NB_Global, from ovn-ic-nb(5). */
 const IC_GLOBAL_OPTIONS = [VXLAN_MODE_OPTION.name, PROBE_INTERVAL_OPTION.name];
@@ -139,74 +137,6 @@ function findMisspelledKeys(
 
 function listNewKeys(declared: KeyValues = {}, current?: ReadonlyMap<string, string>): string[] {
   return Object.keys(declared).filter((key) => declared[key] !== null && current?.has(key) !== true);
-}
-
-/**
- * Reports route options that are set in the database but are neither listed in the manifests nor owned by any
- * manifest. The function checks the routers that the manifests list, and the listed ports that they do not own.
- * `findDrift` checks the owned ports.
- *
- * It checks NB_Global only if a manifest describes the whole zone. Such a manifest has `options` for the
- * zone, and either omits `routers` or lists every attached router. For example, a manifest that lists the
- * routers of only one of several tenants does not count.
- *
- * @param owned the objects that the manifests own
- */
-export function findUnmanagedOptions(
-  { loadedZones }: DeploymentState,
-  requests: readonly ZoneRequest[],
-  owned: readonly Claim[],
-): Problem[] {
-  const uuids = new Set(owned.map(({ row }) => row.uuid));
-  return requests.flatMap((request) => {
-    const view = loadedZones.get(request.zone)?.view;
-    return view === undefined ? [] : findZoneOptions(request, view, uuids);
-  });
-}
-
-function findZoneOptions(
-  { zone, specs, attachments }: ZoneRequest,
-  view: ZoneView,
-  owned: ReadonlySet<string>,
-): Problem[] {
-  const sections = [...specs.values()];
-  const coversZone = ({ options, routers }: ZoneManifest) =>
-    options !== undefined &&
-    (routers === undefined ||
-      [...view.nb.Logical_Router].every(
-        (router) => Object.hasOwn(routers, router.name) || listAttachedPorts(view, router).length === 0,
-      ));
-  const listKeys = (maps: readonly (KeyValues | undefined)[]) =>
-    maps.flatMap((map) => Object.keys(map ?? {}));
-  const routers = groupByKeys(
-    sections.flatMap((spec) => Object.entries(spec.routers ?? {})),
-    ([name]) => [name],
-  );
-  const rows = [
-    ...(sections.some(coversZone) ? [...view.nb.NB_Global] : []).map((row) => ({
-      subject: "NB_Global",
-      row,
-      declared: listKeys(sections.map(({ options }) => options)),
-    })),
-    ...[...routers].flatMap(([name, entries]) => {
-      const row = findRouter(view, name);
-      const declared = listKeys(entries.map(([, spec]) => spec?.options));
-      return row === undefined ? [] : { subject: `router ${name}`, row, declared };
-    }),
-    ...attachments.flatMap((attachment) => {
-      const port = findExistingPort(view, attachment);
-      if (port === undefined || owned.has(port.switchPort._uuid)) return [];
-      const { routerPort: row } = port;
-      return { subject: `port ${row.name}`, row, declared: listKeys([attachment.spec.options]) };
-    }),
-  ];
-  const isSetByDrain = (key: string) => key === ADVERTISE_OPTION.name && isDrained(view);
-  return rows.flatMap(({ subject, row, declared }) =>
-    [...row.options]
-      .filter(([key]) => key.startsWith("ic-route-") && !isSetByDrain(key))
-      .filter(([key]) => !declared.includes(key) && !isOwnedOption(row.external_ids, key))
-      .map(([key, value]) => ({ zone, text: `${key}=${value} on ${subject} is not in the manifest` })),
-  );
 }
 
 /** Reports that a zone's `ic-route-adv` does not take effect yet. */

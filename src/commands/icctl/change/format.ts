@@ -66,7 +66,14 @@ export function describeResult(result: ChangeResult & { readonly drift?: readonl
     storedState: plan.storedState ?? undefined,
     errors: errors.map(toProblemJson),
     warnings: warnings.map(toProblemJson),
-    drift: drift?.map(({ kind, manifest, zone, port, text }) => ({ kind, manifest, zone, port, text })),
+    drift: drift?.map(({ kind, manifest, zone, port, router, text }) => ({
+      kind,
+      manifest,
+      zone,
+      port,
+      router,
+      text,
+    })),
     verification:
       verification === null
         ? undefined

@@ -74,14 +74,17 @@ export class TerminalReporter implements ChangeReporter {
       selectPalette(process.stdout, process.env),
       selectPalette(process.stderr, process.env),
     ]);
-    // The note is part of the plan, so that a reviewer who gets only standard output sees it.
-    if (plan.storedState !== null)
-      (json || omit === "all" ? printError : print)(formatStoredPlanNote(plan.storedState));
+    // These lines are part of the plan, so that a reviewer who gets only standard output sees them.
+    const [printNote, notePalette] = json || omit === "all" ? [printError, stderr] : [print, stdout];
+    const leading = plan.warnings.filter(({ isLeading }) => isLeading);
+    const warnings = plan.warnings.filter(({ isLeading }) => !isLeading);
+    if (leading.length > 0) printNote(formatProblems("warning", leading, notePalette, this.#options));
+    if (plan.storedState !== null) printNote(formatStoredPlanNote(plan.storedState));
     if (!json && omit !== "all" && plan.steps.length > 0) print(formatPlan(plan, stdout, this.#options));
     if (!json && omit === undefined && plan.steps.length === 0)
       print(this.#hasWritten ? "No further changes.\n" : "No changes.\n");
     printError(
-      formatProblems("warning", plan.warnings, stderr, this.#options) +
+      formatProblems("warning", warnings, stderr, this.#options) +
         formatProblems("warning", manualSteps, stderr, this.#options) +
         formatProblems("error", plan.errors, stderr, this.#options),
     );

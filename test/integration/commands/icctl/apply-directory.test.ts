@@ -3,6 +3,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { shareTenants } from "#test/harness/icctl/tenants";
+import { parseJsonOutput } from "#test/harness/json-output";
 import { createTempDirectory, runOvnIc } from "#test/harness/programs/ic-daemon";
 import { followGatewayPriorities } from "#test/harness/zones/gateway-claims";
 
@@ -43,11 +44,8 @@ test("a manifest replaces only its own assertions, does not adopt their switch, 
   };
   expect(await apply({ a: declare("ts-t1", { assertions: [reach(1)] }) }, "--adopt")).toMatchObject(SUCCESS);
   expect(await apply({ b: declare("ts-t1", { assertions: [web] }) }, "--prune", "--zone=az1")).toMatchObject({
-    status: 0,
-    stderr:
-      'warning: manifest "a" owns objects or settings, but has no file here\n' +
-      `    hint: to remove them: ovn-icctl apply --prune --zone az1 <(echo '{"version":1,"name":"a"}')\n` +
-      "    hint: if the file is in another repository, add the name to ignore_owners in a manifest here\n",
+    status: 6,
+    stdout: expect.stringMatching(/^warning: manifest "a" owns .*\n +hint: .*{"version":1,"name":"a"}/),
   });
   await checkExport([reach(1), web]);
   expect(await apply({ a: "" })).toMatchObject(SUCCESS);
@@ -85,13 +83,31 @@ test("only the owner can share a transit switch, and existing ports stay when it
   expect(await apply({ guest: shared })).toMatchObject(refusal("cannot share hub"));
 });
 
-test("an owner without a file fails only a dry run with --prune, unless a manifest ignores it", async () => {
+test("an owner without a file comes first in the plan and fails a prune, unless a manifest ignores it", async () => {
   expect(await apply({ "lab-1": declare("lab", {}) })).toMatchObject(SUCCESS);
   const ignore = (...names: string[]) => ({ main: `ignore_owners: [c, guest, owner, ${names.join()}]` });
-  const missing = { stdout: "No changes.\n", stderr: expect.stringContaining('manifest "lab-1" owns') };
-  expect(await apply(ignore("lab"), "--prune")).toMatchObject({ status: 0, ...missing });
+  const missing = { stdout: expect.stringMatching(/^warning: manifest "lab-1" owns .*\nNo changes/s) };
+  expect(await apply(ignore("lab"), "--prune")).toMatchObject({ status: 6, ...missing });
+  expect(await apply(ignore("lab"))).toMatchObject({ status: 0, ...missing });
   expect(await apply(ignore("lab"), "--dry-run")).toMatchObject({ status: 0, ...missing });
   expect(await apply(ignore("lab"), "--prune", "--dry-run")).toMatchObject({ status: 2, ...missing });
+
+  const [other, plan] = [
+    { ...ignore("lab-2"), "lab-2": declare("lab2", {}) },
+    join(createTempDirectory(), "plan"),
+  ];
+  expect(await apply(other, "--prune", "--dry-run", "--out", plan)).toMatchObject({ status: 2 });
+  const { status, stdout } = await apply(other, "--prune", "--json", "--plan", plan);
+  expect([status, parseJsonOutput(stdout)]).toMatchObject([
+    6,
+    {
+      status: "applied",
+      drift: [{ kind: "missing-manifest", manifest: "lab-1" }],
+      verification: { result: "incomplete" },
+    },
+  ]);
+  expect(await (await getTenants()).run("ovn-ic-nbctl", ["ts-list"])).toMatch(/\(lab\)/);
+  expect(await apply({ ...ignore("lab-1"), "lab-2": "" }, "--prune")).toMatchObject(SUCCESS);
   for (const name of ["lab-1", "lab-*"])
     expect(await apply(ignore(name), "--prune", "--dry-run")).toMatchObject({ status: 0, stderr: "" });
 });

@@ -70,7 +70,7 @@ test("pruning removes a tenant and its filter only after --adopt, and changes no
   });
   expect((await apply([{ name: "t1" }, { name: "typo" }], "--prune", "--dry-run")).stderr).toBe(
     'warning: manifest "typo" owns no transit switches or ports to prune\n' +
-      "    hint: unless it was already removed, check its name; the owner of an object is in external_ids:ovn-ic-apply\n",
+      "    hint: if it was offboarded, delete its file; otherwise, check its name: the owner of an object is in external_ids:ovn-ic-apply\n",
   );
   expect(await apply({ name: "t1" }, "--prune", "--yes")).toMatchObject({ status: 0, stderr: "" });
   const isOfTenant = (key: string) => key === "ts-t1" || key === "vpc-t1";

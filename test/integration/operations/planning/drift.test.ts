@@ -1,11 +1,13 @@
 import { expect, test } from "vitest";
+import { formatReservationKey } from "#core/model/index";
 import type { DatabaseEdit } from "#core/model/tables/database-edit";
+import type { Assertion } from "#core/model/transit/assertions";
 import { attachRouter } from "#operations/attach/attach-router";
 import { detachRouter } from "#operations/attach/detach-router";
 import type { ApplyManifestOptions } from "#operations/manifest/apply-manifest";
 import type { Manifest } from "#operations/manifest/index";
-import { applyManifest } from "#operations/manifest/index";
-import type { AttachmentManifest } from "#operations/manifest/manifest";
+import { applyManifest, exportManifest } from "#operations/manifest/index";
+import type { AttachmentManifest, KeyValues } from "#operations/manifest/manifest";
 import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import {
   addIc,
@@ -16,7 +18,7 @@ import {
 } from "#test/harness/analysis/fixture-mutations";
 import { addChassis, addTransitRouterPort } from "#test/unit/deployment/gateway-mutations";
 import type { PlannedDeployment } from "./planned-deployment.ts";
-import { addRouter, usePlannedDeployments } from "./planned-deployment.ts";
+import { addRouter, addTransitSwitch, deleteRouter, usePlannedDeployments } from "./planned-deployment.ts";
 
 const createDeployment = usePlannedDeployments();
 
@@ -54,7 +56,9 @@ async function listDrift(
   expect(plan.warnings.map(({ text }) => text)).toEqual(
     expect.arrayContaining(result.drift.map(({ text }) => text)),
   );
-  return result.drift.map(({ kind, zone, port }) => `${kind} ${zone} ${port}`);
+  return result.drift.map(
+    ({ kind, zone, port, router, manifest: name }) => `${kind} ${zone} ${port || router || name}`,
+  );
 }
 
 const UNLISTED = ["unlisted-port az2 ts1-az2"];
@@ -72,7 +76,7 @@ test.each<[string, FixtureMutation[], Manifest | Manifest[], ApplyManifestOption
   ["is obsolete", [setSwitchPort(2, "ts1-az2", ownedBy("red"))], ONLY_AZ1, DIRECTORY, []],
   ["a platform has marked", [setSwitchPort(2, "ts1-az2", NEUTRON)], ONLY_AZ1, {}, []],
   ["a platform has marked on the router", [setRouterPort(2, "lr2-ts1", NEUTRON)], ONLY_AZ1, {}, []],
-  ["belongs to a manifest without a file", [BLUE], ONLY_AZ1, DIRECTORY, UNLISTED],
+  ["belongs to a manifest without a file", [BLUE], ONLY_AZ1, DIRECTORY, ["missing-manifest null blue"]],
   ["belongs to a manifest that was not passed", [BLUE], ONLY_AZ1, {}, []],
   ["belongs to an ignored manifest", [BLUE], { ...ONLY_AZ1, ignore_owners: ["bl*"] }, DIRECTORY, []],
   ["is on the switch of another manifest", [ownSwitch(ownedBy("blue"))], ONLY_AZ1, {}, []],
@@ -304,4 +308,251 @@ test("a port that is transferred to another manifest keeps its filter when the f
   await listDrift(deployment, withPort({ options: FILTER }), { adopt: true });
   await listDrift(deployment, { version: 1, name: "old" }, { prune: true });
   expect(deployment.getAttachment("az1", "lr1", "ts1")).toMatchObject({ options: FILTER });
+});
+
+const SHARED = { transit_switches: { ts1: { shared: true } } };
+/** Lists the router of az2 without its port. */
+const listRouter = (options: KeyValues = {}): Manifest => ({
+  ...ONLY_AZ1,
+  ...SHARED,
+  zones: { az1: attach("lr1"), az2: { routers: { lr2: { options } } } },
+});
+
+test.each<[string, FixtureMutation[], Manifest | Manifest[], ApplyManifestOptions, string[]]>([
+  ["is on a hub", [], listRouter(), DIRECTORY, UNLISTED],
+  [
+    "is also on a private switch",
+    [],
+    { ...listRouter(), transit_switches: { ts1: null } },
+    DIRECTORY,
+    UNLISTED,
+  ],
+  ["a manifest that was not passed can list", [], listRouter(), {}, []],
+  ["another manifest lists", [], [listRouter(), BLUE_MANIFEST], DIRECTORY, []],
+  ["is outside the selected zones", [], listRouter(), { ...DIRECTORY, zones: ["az1"] }, []],
+  ["a platform has marked", [setRouterPort(2, "lr2-ts1", NEUTRON)], listRouter(), DIRECTORY, []],
+  ["is on the switch of a platform", [ownSwitch(NEUTRON)], listRouter(), DIRECTORY, []],
+  ["belongs to an ignored manifest", [BLUE], { ...listRouter(), ignore_owners: ["blue"] }, DIRECTORY, []],
+  ["belongs to a manifest without a file", [BLUE], listRouter(), DIRECTORY, ["missing-manifest null blue"]],
+])(
+  "a listed router with a port that %s has the listed drift",
+  async (_, mutations, manifest, options, drift) => {
+    expect(await listDrift(await createDeployment(OWNED, ...mutations), manifest, options)).toEqual(drift);
+  },
+);
+
+test("the link of a listed router to a transit router is drift until an export lists it", async () => {
+  const deployment = await createDeployment(addRouter("az1", "red"), (fixture) =>
+    fixture.add("ic.nb", "Transit_Router", { name: "tr1" }),
+  );
+  await deployment.run((session, options) =>
+    attachRouter(session, { zone: "az1", router: "red", transit: "tr1" }, options),
+  );
+  const manifest: Manifest = { version: 1, zones: { az1: { routers: { red: null } } } };
+  expect(await listDrift(deployment, manifest, DIRECTORY)).toEqual(["unlisted-port null trp-tr1-az1-red"]);
+  const { transit_routers = {} } = exportManifest(deployment.state);
+  expect(await listDrift(deployment, { ...manifest, transit_routers }, DIRECTORY)).toEqual([]);
+});
+
+const setRouter =
+  (options: Record<string, string>, external_ids = {}): FixtureMutation =>
+  (fixture) =>
+    fixture.set("az2.nb", "Logical_Router", "lr2", { options, external_ids });
+const OPTION_OWNER = { "ovn-ic-apply:options:ic-route-filter-learn": "other" };
+const IGNORING = { ...BOTH, ignore_owners: ["other"] };
+const LISTING: Manifest = {
+  version: 1,
+  name: "blue",
+  zones: { az2: { routers: { lr2: { options: FILTER } } } },
+};
+
+test.each<[string, FixtureMutation, Manifest | Manifest[], ApplyManifestOptions, string[]]>([
+  ["is unlisted", setRouter(FILTER), BOTH, DIRECTORY, ["unlisted-router-option az2 lr2"]],
+  ["a manifest that was not passed can list", setRouter(FILTER), BOTH, {}, []],
+  ["another manifest lists", setRouter(FILTER), [BOTH, LISTING], DIRECTORY, []],
+  ["another manifest owns", setRouter(FILTER, OPTION_OWNER), IGNORING, DIRECTORY, []],
+  ["is on the router of a platform", setRouter(FILTER, NEUTRON.external_ids), BOTH, DIRECTORY, []],
+  ["an export omits", setRouter({ "ic-route-deny-adv": ",", "ic-password": "x" }), BOTH, DIRECTORY, []],
+])(
+  "a router option that %s has the listed drift, and remains",
+  async (_, mutation, manifest, options, drift) => {
+    const deployment = await createDeployment(OWNED, mutation);
+    const { warnings } = await deployment.run((session, run) =>
+      applyManifest(session, manifest, { ...run, ...options }),
+    );
+    expect(warnings.filter((text) => text.includes("ic-route-filter-learn")).length).toBeLessThan(2);
+    expect(await listDrift(deployment, manifest, options)).toEqual(drift);
+  },
+);
+
+test("a directory is never clean while a zone that it omits cannot be read", async () => {
+  const deployment = await createDeployment();
+  const manifest = { ...ONLY_AZ1, ...SHARED };
+  deployment.unreachable = ["az2.nb"];
+  expect(await listDrift(deployment.reset(OWNED), manifest, DIRECTORY)).toEqual(["unreadable-zone az2 "]);
+  expect(await listDrift(deployment.reset(OWNED), manifest, { ...DIRECTORY, zones: ["az1"] })).toEqual([]);
+});
+
+/** Gives each router a switch, so that its network can be reached. */
+const addNetworks: FixtureMutation = (fixture) => {
+  for (const n of [1, 2] as const) {
+    const port = { name: `ls${n}-lr${n}`, type: "router", addresses: ["router"] };
+    fixture
+      .add(`az${n}.nb`, "Logical_Switch_Port", { ...port, options: { "router-port": `lr${n}-ls1` } })
+      .add(`az${n}.nb`, "Logical_Switch", { name: `ls${n}`, ports: [port.name] });
+  }
+};
+const REACH: Assertion = { from: "az1/lr1", to: "az2/lr2", expect: "reachable" };
+const FORBID: Assertion = { ...REACH, expect: "unreachable" };
+const asserting = (assertions: Assertion[], port: AttachmentManifest | null = null): Manifest => ({
+  ...withPort(port),
+  transit_switches: { ts1: { assertions } },
+});
+const store = (assertion: Assertion) =>
+  ownSwitch({
+    external_ids: { "ovn-ic-apply": "red", "ovn-ic-assertions-red": JSON.stringify([assertion]) },
+  });
+const UNPLACED = { ...REACH, to_prefix: "10.99.0.0/24" };
+const VIOLATED = ["violated-assertion az1 red"];
+const ISOLATING = { options: { "ic-route-filter-learn": "10.9.0.0/16" } };
+
+test.each<[string, Assertion, Manifest | Manifest[], ApplyManifestOptions, string[]]>([
+  ["holds", REACH, asserting([REACH]), DIRECTORY, []],
+  ["is violated", FORBID, asserting([FORBID]), DIRECTORY, VIOLATED],
+  [
+    "is violated while the plan changes another tenant",
+    FORBID,
+    [asserting([FORBID]), { version: 1, transit_switches: { ts2: null } }],
+    DIRECTORY,
+    VIOLATED,
+  ],
+  ["the plan repairs", FORBID, asserting([FORBID], ISOLATING), DIRECTORY, []],
+  ["the plan removes", FORBID, asserting([]), DIRECTORY, []],
+  ["is not in a directory", FORBID, asserting([FORBID]), {}, []],
+  [
+    "names no router",
+    { ...REACH, to: "az2/x" },
+    asserting([{ ...REACH, to: "az2/x" }]),
+    DIRECTORY,
+    ["unknown-assertion az1 red"],
+  ],
+  [
+    "is unknown",
+    { ...UNPLACED, expect: "unreachable" },
+    asserting([{ ...UNPLACED, expect: "unreachable" }]),
+    DIRECTORY,
+    ["unknown-assertion az1 red"],
+  ],
+])("an assertion that %s has the listed drift", async (_, stored, manifest, options, drift) => {
+  expect(
+    await listDrift(await createDeployment(OWNED, addNetworks, store(stored)), manifest, options),
+  ).toEqual(drift);
+});
+
+const PRUNE = { ...DIRECTORY, prune: true };
+const LINK: Assertion = { from: "az1/red", to: "az1/lr1", expect: "unreachable" };
+const editAz1 = (fill: DatabaseEdit<"nb">["fill"]): DatabaseEdit<"nb"> => ({
+  database: "nb",
+  zone: "az1",
+  fill,
+});
+const addRed = editAz1((txn) => void txn.insert("Logical_Router", { name: "red" }));
+const prune = (deployment: PlannedDeployment, manifest: Manifest | Manifest[]) =>
+  deployment.run((session, options) => applyManifest(session, manifest, { ...options, ...PRUNE }));
+const MISSING = [{ kind: "missing-router", manifest: "new", zone: "az1", router: "red" }];
+
+test.each<[string, AttachmentManifest | null]>([
+  ["default names", null],
+  ["listed names", { router_port: "a", switch_port: "b" }],
+])("a deleted router with %s keeps its rows until it returns or leaves the manifest", async (_, port) => {
+  const deployment = await createDeployment(addRouter("az1", "red"));
+  const manifest = { ...NEW_TENANT(port), transit_switches: { ts2: { assertions: [LINK] } } };
+  const describe = () => [deployment.getAttachment("az1", "red", "ts2"), deployment.getReservations("ts2")];
+  await prune(deployment, manifest);
+  const attached = describe();
+  await deployment.edit(deleteRouter("red"));
+  expect(await prune(deployment, manifest)).toMatchObject({ targets: [], result: { drift: MISSING } });
+  expect(await prune(deployment, [manifest, withPort({ options: { "ic-route-tag": "x" } })])).toMatchObject({
+    targets: expect.arrayContaining(["az1.nb"]),
+    errors: [],
+    result: { drift: MISSING },
+  });
+  const all = [manifest, withPort({ options: { "ic-route-tag": "x" } })];
+  await expect(listDrift(deployment, manifest)).rejects.toMatchObject({ code: "unknown-router" });
+
+  await deployment.edit(addRed);
+  expect(await prune(deployment, all)).toMatchObject({ targets: ["az1.nb"], errors: [] });
+  expect(describe()).toEqual(attached);
+
+  await deployment.edit(deleteRouter("red"));
+  const removed: Manifest = { version: 1, name: "new", transit_switches: { ts2: null } };
+  expect(await prune(deployment, [removed, ...all.slice(1)])).toMatchObject({
+    errors: [],
+    result: { drift: [] },
+  });
+  expect(deployment.getReservations("ts2")).toEqual({});
+  expect(deployment.listNames("az1", "Logical_Switch_Port")).not.toContain(
+    port?.switch_port ?? "lsp-ts2-az1-red",
+  );
+});
+
+const renameRed = editAz1((txn) => {
+  for (const { _uuid } of [...txn.find("Logical_Router", "name", "red")])
+    txn.update("Logical_Router", _uuid, { name: "renamed" });
+});
+const emptySwitch = editAz1((txn) => {
+  for (const { _uuid } of [...txn.find("Logical_Switch", "name", "ts2")])
+    txn.update("Logical_Switch", _uuid, { ports: [] });
+});
+
+test.each([
+  ["was renamed", [renameRed]],
+  ["was deleted with its switch port", [deleteRouter("red"), emptySwitch]],
+])("a router that %s is missing, and nothing is pruned", async (_, edits) => {
+  const deployment = await createDeployment(addRouter("az1", "red"));
+  const manifest = NEW_TENANT({ options: FILTER });
+  await prune(deployment, manifest);
+  await deployment.edit(...edits);
+  expect(await prune(deployment, manifest)).toMatchObject({ targets: [], result: { drift: MISSING } });
+});
+
+test("an adopted port shows that a deleted router was attached, but not that a further one was", async () => {
+  const deployment = await createDeployment(OWNED);
+  await deployment.edit(deleteRouter("lr1"));
+  expect(await listDrift(deployment, BOTH, PRUNE)).toEqual(["missing-router az1 lr1"]);
+  const routers = { ...attach("lr1").routers, ...attach("lr9").routers };
+  await expect(prune(deployment, { ...BOTH, zones: { az1: { routers } } })).rejects.toMatchObject({
+    code: "unknown-router",
+  });
+});
+
+test.each<[string, Manifest, FixtureMutation[]]>([
+  ["is misspelled", { ...BOTH, zones: { az1: attach("lr11", { switch_port: "ts1-az1" }) } }, [OWNED]],
+  [
+    "has only a reservation",
+    NEW_TENANT(),
+    [addTransitSwitch("ts2", { external_ids: { [formatReservationKey("169.254.9.1/24")]: "az1/red" } })],
+  ],
+])("a router that %s is an error", async (_, manifest, mutations) => {
+  await expect(prune(await createDeployment(...mutations), manifest)).rejects.toMatchObject({
+    code: "unknown-router",
+  });
+});
+
+test("an emptied manifest offboards a tenant of a hub, and its revert onboards it again", async () => {
+  const deployment = await createDeployment(OWNED, BLUE, addNetworks);
+  const hub: Manifest = { ...ONLY_AZ1, ...SHARED };
+  const port = { networks: ["169.254.100.2/24"], options: { "ic-route-tag": "blue" } };
+  const tenant: Manifest = {
+    ...BLUE_MANIFEST,
+    transit_switches: { ts1: { assertions: [REACH] } },
+    zones: { az2: attach("lr2", port) },
+  };
+  const clean = { errors: [], plan: { domainJoins: [] }, result: { drift: [] } };
+  expect(await prune(deployment, [hub, tenant])).toMatchObject(clean);
+  expect(await prune(deployment, [hub, { version: 1, name: "blue" }])).toMatchObject(clean);
+  expect(deployment.getAttachment("az2", "lr2", "ts1")).toBeUndefined();
+  expect(await prune(deployment, hub)).toMatchObject({ ...clean, targets: [] });
+  expect(await prune(deployment, [hub, tenant])).toMatchObject(clean);
+  expect(deployment.getAttachment("az2", "lr2", "ts1")).toMatchObject(port);
 });

@@ -380,7 +380,9 @@ test("the manifest that shares a new switch owns it, and others can attach to it
   expect(exportManifest(deployment.state).transit_switches?.["ts2"]).toEqual({ shared: true });
   const { result, warnings } = await apply(deployment, IN_AZ1, { reportOtherOwners: true });
   expect(result.otherOwners).toEqual(["hub"]);
-  expect(warnings).toEqual(['manifest "hub" owns objects or settings, but has no file here']);
+  expect(warnings).toEqual([
+    expect.stringContaining('manifest "hub" owns objects or settings, but has no file'),
+  ]);
 });
 
 test("ignore_owners matches a whole name, or a prefix with a final asterisk", async () => {

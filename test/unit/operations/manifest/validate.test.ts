@@ -1,14 +1,11 @@
 import { expect, test } from "vitest";
 import { ConflictError, PreconditionError } from "#core/model/tables/database-edit";
+import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { Manifest, ZoneManifest } from "#operations/manifest/index";
 import { withLocation } from "#operations/manifest/location";
 import type { AttachmentManifest } from "#operations/manifest/manifest";
-import {
-  findAttachmentErrors,
-  findDrainWarnings,
-  findIcErrors,
-  findUnmanagedOptions,
-} from "#operations/manifest/validate";
+import { findUnmanagedOptions } from "#operations/manifest/unlisted-options";
+import { findAttachmentErrors, findDrainWarnings, findIcErrors } from "#operations/manifest/validate";
 import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import { buildState, listTexts, requireZone } from "../pipeline/fixture-states.ts";
 import { attach, buildRequest, mark } from "./requests.ts";
@@ -68,6 +65,11 @@ test("tag rules may be ignored in a zone whose controller is unknown", () => {
   ).toEqual([expect.stringContaining("may be ignored")]);
 });
 
+const listUnmanaged = (deployment: DeploymentState, red: ZoneManifest) =>
+  listTexts(
+    findUnmanagedOptions({ deployment, requests: [buildRequest({ red })], owned: [], isComplete: false }),
+  );
+
 const TAG = { options: { "ic-route-tag": "red", gateway_mtu: "1400" } };
 const ownTag = mark("az1.nb", "Logical_Router_Port", "lr1-ts1", {
   "ovn-ic-apply:options:ic-route-tag": "blue",
@@ -80,7 +82,7 @@ test.each<[string, ZoneManifest, FixtureMutation[], string[]]>([
   ["is on a port that is not listed", attach("lr1", "ts2"), [], []],
 ])("a port's route option that %s has the listed warnings", (_, section, mutations, texts) => {
   const state = buildState([setPort(TAG), ...mutations]);
-  expect(listTexts(findUnmanagedOptions(state, [buildRequest({ red: section })], []))).toEqual(texts);
+  expect(listUnmanaged(state, section)).toEqual(texts);
 });
 
 test("a drain hides only ic-route-adv from the omitted options, and only a drain delays it", () => {
@@ -90,7 +92,7 @@ test("a drain hides only ic-route-adv from the omitted options, and only a drain
         options: { "ic-route-adv": "false", "ovn-ic-drained": "true" },
       }),
   ]);
-  expect(listTexts(findUnmanagedOptions(drained, [buildRequest({ red: { options: {} } })], []))).toEqual([
+  expect(listUnmanaged(drained, { options: {} })).toEqual([
     "ic-route-learn=true on NB_Global is not in the manifest",
   ]);
   const request = buildRequest({ red: { options: { "ic-route-adv": true } }, blue: {} });

@@ -42,12 +42,10 @@ async function runApply(paths: readonly string[], options: ApplyOptions): Promis
         adopt,
       }),
     );
-    const { drift, otherOwners } = result;
+    const { drift } = result;
     if (drift.length > 0 && options.json !== true)
       print(`Drift: ${formatCountedNoun(drift.length, "difference")} that apply does not change.\n`);
-    // The plan changes neither the drift nor the objects of a manifest whose file was deleted. They are still
-    // differences between the files and the databases, so a dry run with --prune must not exit with status 0.
-    const differs = drift.length > 0 || otherOwners.length > 0;
-    return options.dryRun && prune && differs ? EXIT_STATUS.findings : exitStatus;
+    // The plan does not change the drift, but the databases still differ from the files.
+    return options.dryRun && prune && drift.length > 0 ? EXIT_STATUS.findings : exitStatus;
   });
 }
