@@ -9,6 +9,7 @@ import { findFormerSwitchUuid, groupByKeys, hasDynamicRouting, memoizeByIdentity
 import { PreconditionError } from "#core/model/tables/database-edit";
 import {
   ADVERTISE_OPTION,
+  GATEWAY_MTU_OPTION,
   LEARN_OPTION,
   NO_DYNAMIC_LEARNING_OPTION,
   ROUTER_PORT_OPTION,
@@ -51,6 +52,8 @@ export interface AttachmentSpec {
   readonly gateways: readonly GatewayPriority[] | null;
   /** The zone's interconnection gateways, in order of preference. */
   readonly suggested: readonly GatewayPriority[];
+  /** The `gateway_mtu` of a new router port; see `findAgreedMtu`. Default: none. */
+  readonly mtu?: string | undefined;
   /** Router port options, such as route filters. A null value removes the option. */
   readonly options: ReadonlyMap<string, string | null>;
   /** Whether a new attachment enables route advertising and learning, unless the zone already sets these options. */
@@ -164,8 +167,6 @@ export interface AttachResult {
   readonly routerPort: Uuid<"Logical_Router_Port">;
   readonly switchPort: Uuid<"Logical_Switch_Port">;
   readonly isNew: boolean;
-  /** Whether the port had no gateways, and has got the suggested ones. */
-  readonly usesSuggested: boolean;
 }
 
 /**
@@ -195,19 +196,13 @@ export function ensureAttachment(txn: NbTransaction, spec: AttachmentSpec): Atta
   for (const [option, value] of spec.options)
     if (value === null) txn.removeKey("Logical_Router_Port", routerPort, "options", option);
     else txn.setKey("Logical_Router_Port", routerPort, "options", option, value);
-  const gateways = setPortGateways(txn, attachment.router._uuid, routerPort, spec);
+  setPortGateways(txn, attachment.router._uuid, routerPort, spec);
   // A router that is already attached may deliberately use only static routes.
   if (spec.routes && isNew)
     for (const { _uuid, options } of txn.rows("NB_Global"))
       for (const option of [ADVERTISE_OPTION.name, LEARN_OPTION.name])
         if (!options.has(option)) txn.setKey("NB_Global", _uuid, "options", option, "true");
-  return {
-    router: attachment.router._uuid,
-    routerPort,
-    switchPort,
-    isNew,
-    usesSuggested: gateways === spec.suggested,
-  };
+  return { router: attachment.router._uuid, routerPort, switchPort, isNew };
 }
 
 function addRouterPort(
@@ -241,6 +236,7 @@ function addRouterPort(
   const options = new Map<string, string>(
     hasDynamicRouting(router) ? [[NO_DYNAMIC_LEARNING_OPTION.name, "true"]] : [],
   );
+  if (spec.mtu !== undefined) options.set(GATEWAY_MTU_OPTION.name, spec.mtu);
   const port = txn.insert("Logical_Router_Port", { name, networks, mac: mac ?? deriveMac(first), options });
   txn.mutate("Logical_Router", router._uuid, "ports", "insert", [port]);
   return port;
@@ -302,21 +298,19 @@ export function addSwitchPort(
  * chassis nor an HA chassis group, `suggested` is used instead. Setting gateway chassis clears the HA chassis
  * group, which would otherwise take precedence. The router's NAT rules stay on their current ports. The
  * caller must call `applyGatewayDrains` later in the same transaction.
- *
- * @returns the list that was applied, or null if the port keeps its gateways
  */
 export function setPortGateways(
   txn: NbTransaction,
   router: Uuid<"Logical_Router">,
   uuid: Uuid<"Logical_Router_Port">,
   spec: Pick<AttachmentSpec, "gateways" | "suggested">,
-): readonly GatewayPriority[] | null {
+): void {
   const port = txn.get("Logical_Router_Port", uuid);
-  if (port === undefined) return null;
+  if (port === undefined) return;
   const now = port.gateway_chassis.flatMap((gatewayUuid) => txn.get("Gateway_Chassis", gatewayUuid) ?? []);
   const hasSome = now.length > 0 || (port.ha_chassis_group ?? null) !== null;
   const gateways = spec.gateways ?? (hasSome ? null : spec.suggested);
-  if (gateways === null) return null;
+  if (gateways === null) return;
   if (gateways.length > 0) pinNatRules(txn, router, uuid);
   const { left, kept, missing } = diffGateways(now, gateways);
   if (left.length > 0) txn.mutate("Logical_Router_Port", uuid, "gateway_chassis", "delete", left);
@@ -328,7 +322,6 @@ export function setPortGateways(
   }
   if ((port.ha_chassis_group ?? null) !== null)
     txn.update("Logical_Router_Port", uuid, { ha_chassis_group: null });
-  return gateways;
 }
 
 /**

@@ -75,6 +75,17 @@ export function toLocalNames({ zone, nb }: AttachmentContext, spec: AttachRouter
   return { ...spec, routerPort, switchPort, gateways };
 }
 
+/** Lists the addresses of all ports of the router. */
+export function listRouterAddresses({ nb, router }: AttachmentContext): string[] {
+  return nb
+    .table("Logical_Router")
+    .index(["name"])
+    .find(router)
+    .flatMap(({ ports }) =>
+      ports.flatMap((uuid) => nb.table("Logical_Router_Port").get(uuid)?.networks ?? []),
+    );
+}
+
 /** @throws PreconditionError if the name is empty */
 export function requireName(subject: string, name: string): void {
   if (name === "")

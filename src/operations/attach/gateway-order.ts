@@ -4,12 +4,9 @@
  */
 
 import { compareGateways, getConfiguredPriority, resolvePortGateways } from "#core/model/gateways/gateways";
-import type { GatewayPriority, ZoneView } from "#core/model/index";
-import { hasGatewayChassis, joinKey, listTransitSwitchPorts } from "#core/model/index";
+import type { GatewayPriority } from "#core/model/index";
+import { hasGatewayChassis, joinKey } from "#core/model/index";
 import type { DatabaseEdit } from "#core/model/tables/database-edit";
-import { findPeerRouterPort } from "#core/model/workloads/switch-ports";
-import { WITHDRAWN_KEY } from "#core/schema/keys/index";
-import type { LogicalRouterPort } from "#core/schema/nb";
 import { groupByKeys } from "#core/util/group-by";
 import { compareNatural } from "#core/util/natural-order";
 import type { RouterMember } from "#deployment/domains/routing-domains";
@@ -19,6 +16,7 @@ import { findTenant } from "#deployment/domains/tenants";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { ChangeSession } from "../pipeline/index.ts";
 import { SimulatedDeployment } from "../pipeline/simulate/simulated-deployment.ts";
+import { listLocalRouterPorts } from "./local-ports.ts";
 
 /** A router port on a transit switch for which a request names no gateways. It need not exist yet. */
 export interface UnassignedPort {
@@ -29,6 +27,8 @@ export interface UnassignedPort {
   readonly gateways: readonly GatewayPriority[];
   /** Whether the request lists another port of the zone on the switch, which may be new and name its gateways. */
   readonly hasListedNeighbor?: boolean;
+  /** Whether the port gives up the gateways that it has. Default: false. */
+  readonly isReset?: boolean;
 }
 
 /** A router port of one zone on one transit switch, as it is after the change. */
@@ -57,7 +57,9 @@ export async function copyGatewayOrders<P extends UnassignedPort>(
   const findView = (state: DeploymentState, { zone }: P) => state.loadedZones.get(zone)?.view;
   const unassigned = ports.filter((port) => {
     const row = findView(session.deployment(), port)?.nbIndexes.routerPortByName.get(port.routerPort);
-    return port.gateways.length > 1 && (row === undefined || !hasGatewayChassis(row));
+    return (
+      port.gateways.length > 1 && (port.isReset === true || row === undefined || !hasGatewayChassis(row))
+    );
   });
   const result = new Map<P, GatewayPriority[]>();
   if (unassigned.length === 0) return result;
@@ -85,13 +87,6 @@ export async function copyGatewayOrders<P extends UnassignedPort>(
     }
   }
   return result;
-}
-
-function listLocalRouterPorts(view: ZoneView | undefined, transitSwitch: string): LogicalRouterPort[] {
-  if (view === undefined) return [];
-  return listTransitSwitchPorts(view, transitSwitch)
-    .filter((port) => !WITHDRAWN_KEY.has(port))
-    .flatMap((port) => findPeerRouterPort(view, port) ?? []);
 }
 
 /** Lists the ports that have a usable gateway and are in the zone and on the switch of `port`. */

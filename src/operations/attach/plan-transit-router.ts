@@ -5,9 +5,10 @@ import { findLowestFreeAddress } from "#core/net/address-allocation";
 import { clearHostBits, formatPrefix, isSameAddress, parsePrefix } from "#core/net/prefix";
 import { ROUTER_PORT_OPTION } from "#core/schema/keys/index";
 import type { ChangeRequest } from "../pipeline/index.ts";
-import { findUnusedNetworkAddress } from "./addresses.ts";
 import { findChassisGroupErrors } from "./attach-checks.ts";
 import type { AttachmentContext } from "./attachment-context.ts";
+import { listRouterAddresses } from "./attachment-context.ts";
+import { readLinkNetworks } from "./link-networks.ts";
 import { getDefaultPortNames } from "./port-names.ts";
 import type { AttachRouterSpec } from "./router-spec.ts";
 import type { TransitRouterPortSpec } from "./transit-router.ts";
@@ -51,7 +52,7 @@ export async function planTransitRouterAttach(
     });
   return isLogicalRouter(context)
     ? {
-        edits: planRouterLink(context, tr, options),
+        edits: await planRouterLink(context, tr, options),
         errors: findChassisGroupErrors(context, findPeeredRouterPort(context, tr), options),
       }
     : { edits: await planSwitchLink(context, tr, options) };
@@ -92,7 +93,11 @@ async function planSwitchLink(
   return [createPortEdit(desired), own];
 }
 
-function planRouterLink(context: AttachmentContext, tr: string, options: AttachRouterSpec): DatabaseEdit[] {
+async function planRouterLink(
+  context: AttachmentContext,
+  tr: string,
+  options: AttachRouterSpec,
+): Promise<DatabaseEdit[]> {
   const { zone, router, nb } = context;
   const { address, mac, gateway } = normalizeSpec(options);
   const own = findPeeredRouterPort(context, tr);
@@ -112,10 +117,10 @@ function planRouterLink(context: AttachmentContext, tr: string, options: AttachR
   // The transit router port may exist without its peer port if an earlier run was interrupted. In that case,
   // choose addresses in the networks of the existing port.
   const chosen =
-    own !== undefined
+    own !== undefined || address !== null
       ? null
       : existing === undefined
-        ? [findUnusedNetworkAddress(context)]
+        ? [(await readLinkNetworks(context.session)).chooseAddress(listRouterAddresses(context))]
         : existing.networks.map(choosePeerAddress);
   const networks = address ?? chosen;
   const chassis = gateway[0]?.chassis ?? null;

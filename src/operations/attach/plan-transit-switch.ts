@@ -13,6 +13,7 @@ import {
 import { suggestArgv } from "#core/util/suggested-commands";
 import { findConnectedRouterPort } from "#deployment/ports/resolved-ports";
 import { applyGatewayDrains } from "../gateway/gateway-drain.ts";
+import type { AddressPool } from "../ipam/address-pool.ts";
 import { describeDeniedReservations, isReservationDenied } from "../ipam/denied-reservations.ts";
 import { requireAddressPool } from "../ipam/reservations.ts";
 import type { ChangeRequest } from "../pipeline/index.ts";
@@ -26,8 +27,10 @@ import {
   findTagRuleErrors,
 } from "./attach-checks.ts";
 import type { AttachmentContext } from "./attachment-context.ts";
-import { readAttachment } from "./attachment-context.ts";
+import { listRouterAddresses, readAttachment } from "./attachment-context.ts";
+import { findAgreedMtu } from "./gateway-mtu.ts";
 import { copyGatewayOrders } from "./gateway-order.ts";
+import { readLinkNetworks } from "./link-networks.ts";
 import { getDefaultPortNames } from "./port-names.ts";
 import { buildReservationEdit, getReservationOwner } from "./reservation-edit.ts";
 import type { AttachRouterSpec } from "./router-spec.ts";
@@ -56,10 +59,7 @@ export async function planSwitchAttach(
   const existing = nb.table("Logical_Router_Port").index(["name"]).get(routerPort);
   const { addresses = [], mac = null, gateways = [], routes = true } = options;
   const networks =
-    addresses.length > 0
-      ? addresses
-      : (existing?.networks ??
-        chooseAddresses(context, pool, { transitSwitch: ts, owner: getReservationOwner(context) }));
+    addresses.length > 0 ? addresses : (existing?.networks ?? (await allocate(context, ts, pool)));
   // The reservations of a withdrawn port were deleted with its switch.
   const isWithdrawn = WITHDRAWN_KEY.has(ports?.switch);
   const isUnchanged =
@@ -77,6 +77,7 @@ export async function planSwitchAttach(
     mac,
     gateways: gateways.length > 0 ? gateways : null,
     suggested: session.suggestGateways(zone),
+    mtu: findAgreedMtu(session.deployment(), ts),
     options: buildRouteOptions(options),
     routes: routes && routeWarnings.length === 0,
     requestsKey: state !== undefined && mayRequestKey(state, ts),
@@ -100,6 +101,16 @@ export async function planSwitchAttach(
   reservation.fill(planned);
   const denied = describeDeniedReservations(session, planned, () => addresses.length > 0);
   return { edits: [attachEdit], errors, warnings: [...warnings, ...denied] };
+}
+
+async function allocate(
+  context: AttachmentContext,
+  transitSwitch: string,
+  pool: AddressPool,
+): Promise<string[]> {
+  const addresses = chooseAddresses(pool, { transitSwitch, owner: getReservationOwner(context) });
+  if (addresses.length > 0) return addresses;
+  return [(await readLinkNetworks(context.session)).chooseAddress(listRouterAddresses(context))];
 }
 
 function createAttachEdit(zone: string, spec: AttachmentSpec): DatabaseEdit<"nb"> {

@@ -1,13 +1,20 @@
 /** Allocates the addresses that manifests omit, and keeps the reservations in IC-NB in step with the ports. */
 import type { Transaction } from "ovsdb-client-ts";
 import type { Schemas, ZoneView } from "#core/model/index";
-import { formatReservationKey, groupByKeys, joinKey, listTransitSwitchPorts } from "#core/model/index";
+import {
+  formatReservationKey,
+  groupByKeys,
+  joinKey,
+  listRouterPorts,
+  listTransitSwitchPorts,
+} from "#core/model/index";
 import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import { ConflictError } from "#core/model/tables/database-edit";
 import { hostKey } from "#core/net/port-addresses";
 import type { Problem } from "#core/util/problem";
 import { findConnectedRouterPort } from "#deployment/ports/resolved-ports";
 import { chooseAddresses } from "../attach/addresses.ts";
+import { LinkNetworks } from "../attach/link-networks.ts";
 import { getDefaultPortNames } from "../attach/port-names.ts";
 import { getReservationOwner } from "../attach/reservation-edit.ts";
 import { AddressPool } from "../ipam/address-pool.ts";
@@ -22,12 +29,7 @@ import { withLocation } from "./location.ts";
 import type { Manifest } from "./manifest.ts";
 import { listOrphanedReservations } from "./missing-routers.ts";
 import type { MisplacedPort, RenumberedPort } from "./renumbering.ts";
-import {
-  describeRenumbering,
-  findDeclaredSubnets,
-  listMisplacedPorts,
-  renumberPorts,
-} from "./renumbering.ts";
+import { findDeclaredSubnets, listMisplacedPorts, renumberPorts } from "./renumbering.ts";
 import type { PlannedAddresses } from "./stranded-addresses.ts";
 
 type IcNbTransaction = Transaction<Schemas["icNb"]>;
@@ -94,7 +96,6 @@ export function allocateAddresses(
   const written = zones.flatMap((request) => listNewAddresses(session, request));
   const reserved = omitTakenAddresses(planned, written);
   const result = { zones, planned, switches, renumbered };
-  const warnings = describeRenumbering(renumbered);
   if (isDenied) {
     for (const entry of reserved) updateReservations(planned, entry, "reserve");
     const isExplicit = (name: string, address: string) =>
@@ -102,7 +103,7 @@ export function allocateAddresses(
         (allocation) => allocation.transitSwitch === name && allocation.addresses.includes(address),
       );
     const denied = describeDeniedReservations(session, planned, isExplicit);
-    return { ...result, icEdit: edit, warnings: [...warnings, ...denied] };
+    return { ...result, icEdit: edit, warnings: denied };
   }
   const fill = (txn: IcNbTransaction): void => {
     edit.fill(txn);
@@ -112,7 +113,7 @@ export function allocateAddresses(
     for (const entry of released) updateReservations(txn, entry, "release");
     for (const entry of reserved) updateReservations(txn, entry, "reserve");
   };
-  return { ...result, icEdit: { ...edit, fill }, warnings };
+  return { ...result, icEdit: { ...edit, fill }, warnings: [] };
 }
 
 /** Chooses addresses that differ from those of all existing, declared and previously allocated ports. */
@@ -125,6 +126,7 @@ class AddressAllocator {
   /** The declared and allocated addresses, by transit switch and by router. */
   readonly #bySwitch: Map<string, RouterAddresses[]>;
   readonly #byRouter: Map<string, RouterAddresses[]>;
+  #links: LinkNetworks | undefined;
 
   constructor(session: ChangeSession, planned: IcNbTransaction, manifests: readonly Manifest[]) {
     this.#session = session;
@@ -170,10 +172,13 @@ class AddressAllocator {
       ...listAttachedPorts(view, findRouter(view, router)).flatMap(({ routerPort }) => routerPort.networks),
       ...(this.#byRouter.get(owner) ?? []).flatMap(({ addresses }) => addresses),
     ];
-    const databases = { nb: this.#session.openZone("nb", zone), icNb: this.#session.icNb };
-    const networks = withLocation(locateAttachment(zone, attachment), () =>
-      chooseAddresses(databases, pool, { transitSwitch, owner, kept }),
-    );
+    const networks = withLocation(locateAttachment(zone, attachment), () => {
+      const addresses = chooseAddresses(pool, { transitSwitch, owner, kept });
+      if (addresses.length > 0) return addresses;
+      const row = findRouter(view, router);
+      const own = (row ? listRouterPorts(view, row) : []).flatMap((port) => port.networks);
+      return [this.#getLinks().chooseAddress([...own, ...kept])];
+    });
     this.#record({ transitSwitch, owner, addresses: networks });
     pool.markUsed(networks);
     // The switch had no subnet, so this first address defines its network. Discard the cached pool, so that
@@ -186,6 +191,17 @@ class AddressAllocator {
     const { transitSwitch, owner } = allocation;
     for (const list of [this.allocations, this.#bySwitch.get(transitSwitch), this.#byRouter.get(owner)])
       list?.push(allocation);
+    this.#links?.markUsed(allocation.addresses);
+  }
+
+  #getLinks(): LinkNetworks {
+    if (this.#links !== undefined) return this.#links;
+    const planned = this.#planned;
+    this.#links = new LinkNetworks(this.#session, planned.rows("Transit_Switch"));
+    for (const { addresses } of [...this.#bySwitch.values(), [...planned.rows("Transit_Switch_Port")]].flat())
+      this.#links.markUsed(addresses);
+    for (const { networks } of planned.rows("Transit_Router_Port")) this.#links.markUsed(networks);
+    return this.#links;
   }
 
   #getPool(name: string): AddressPool | undefined {

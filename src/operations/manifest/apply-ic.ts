@@ -2,11 +2,13 @@
 import type { AnyRow, Transaction } from "ovsdb-client-ts";
 import { isJsonObject } from "ovsdb-client-ts/internal";
 import type { Schemas } from "#core/model/index";
+import { joinKey } from "#core/model/index";
 import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import { PreconditionError } from "#core/model/tables/database-edit";
 import { ASSERTIONS_KEY_PREFIX } from "#core/model/transit/assertions";
 import { CREATOR_KEY, SHARED_TRANSIT_KEY } from "#core/schema/keys/index";
 import { applyAssertions, hasOnlyAssertions } from "./apply-assertions.ts";
+import { claimColumn, findColumnRecord, releaseColumn } from "./column-records.ts";
 import { ManifestError } from "./location.ts";
 import type { KeyValues, Manifest, TransitRouterManifest } from "./manifest.ts";
 import { getManifestName, listAttachedSwitches, listsObjects } from "./manifest.ts";
@@ -42,24 +44,43 @@ type TransitKind = (typeof TRANSIT_KINDS)[number];
 /** The columns that a manifest declares for a port of a transit switch or transit router. */
 export type PortColumns = Readonly<Record<string, string | readonly string[] | KeyValues>>;
 
+/** The columns of a port that return to their earlier values. Addresses stay when a manifest no longer lists them. */
+const RESTORED_COLUMNS = ["type", "peer", "chassis"];
+
 function createIcNbEdit(
   fill: (txn: AnyTransaction, typed: Transaction<Schemas["icNb"]>) => void,
 ): DatabaseEdit<"icNb"> {
   return { database: "icNb", zone: null, fill: (txn) => fill(toAnyTransaction(txn), txn) };
 }
 
-/** Plans everything in IC-NB except the deletion of rows. */
-export function planIcApply(manifests: readonly Manifest[], selection: ZoneSelection): DatabaseEdit<"icNb"> {
+/** The manifests of a change, and the `RESTORED_COLUMNS` that they list, by row and column. */
+interface ListedColumns {
+  readonly owners: ReadonlySet<string>;
+  readonly adopts: boolean;
+  readonly keys: Set<string>;
+}
+
+/**
+ * Plans everything in IC-NB except the deletion of rows.
+ *
+ * @param adopts whether the manifests adopt the ports that they list, and take over their records. Default: false.
+ */
+export function planIcApply(
+  manifests: readonly Manifest[],
+  selection: ZoneSelection,
+  adopts = false,
+): DatabaseEdit<"icNb"> {
   const owners = new Set(manifests.map(getManifestName));
   return createIcNbEdit((txn, typed) => {
     const declared = new KeyDeclarations();
+    const listed: ListedColumns = { owners, adopts, keys: new Set() };
     for (const kind of TRANSIT_KINDS) createTransits(txn, manifests, kind);
     applyAssertions(typed, manifests, selection);
     for (const manifest of manifests) {
       if (manifest.options !== undefined || manifest.zones !== undefined || listsObjects(manifest))
         for (const { _uuid } of txn.rows("IC_NB_Global"))
           declared.add(_uuid, [getManifestName(manifest)], { options: manifest.options });
-      for (const kind of TRANSIT_KINDS) applyTransits(txn, manifest, kind, declared);
+      for (const kind of TRANSIT_KINDS) applyTransits(txn, manifest, kind, declared, listed);
     }
     for (const table of ["IC_NB_Global", ...TRANSIT_KINDS.flatMap((kind) => [kind.table, kind.portTable])])
       for (const row of [...txn.rows(table)]) {
@@ -68,7 +89,19 @@ export function planIcApply(manifests: readonly Manifest[], selection: ZoneSelec
         // is pruned.
         const retaining = declarations.length === 0 ? getCreator(table, row) : undefined;
         const isReleasing = (owner: string) => owners.has(owner) && owner !== retaining;
-        applyKeys(txn, { table, uuid: row._uuid, location: "IC-NB" }, declarations, isReleasing);
+        const target = { table, uuid: row._uuid, location: "IC-NB" };
+        applyKeys(txn, target, declarations, isReleasing);
+        for (const column of RESTORED_COLUMNS) {
+          const record = findColumnRecord(table, row, column);
+          if (
+            record === undefined ||
+            !isReleasing(record.owner) ||
+            listed.keys.has(joinKey(row._uuid, column))
+          )
+            continue;
+          releaseColumn(txn, target, column);
+          txn.update(table, row._uuid, { [column]: record.earlierValue });
+        }
       }
   });
 }
@@ -123,6 +156,7 @@ function applyTransits(
   manifest: Manifest,
   { table, section, portTable, deleteCommand }: TransitKind,
   declared: KeyDeclarations,
+  listed: ListedColumns,
 ): void {
   const owner = getManifestName(manifest);
   const creator = { [CREATOR_KEY.name]: owner };
@@ -161,9 +195,20 @@ function applyTransits(
         existingPort?._uuid ??
         txn.insert(portTable, { name: portName, [getRecordColumn(portTable)]: creator, ...parent });
       if (existingPort === undefined) txn.mutate(table, uuid, "ports", "insert", [port]);
-      for (const [column, value] of Object.entries(columns ?? {}))
+      const source = [...location, "ports", portName] as const;
+      const isAdopted =
+        listed.adopts && (findPlatform(existingPort ?? {}) ?? findPlatform(existing)) === undefined;
+      for (const [column, value] of Object.entries(columns ?? {})) {
+        if (RESTORED_COLUMNS.includes(column)) {
+          const current = String(existingPort?.[column] ?? "");
+          const change = { column, sources: [source], current, isChanged: value !== current };
+          const target = { table: portTable, uuid: port, location: "IC-NB" };
+          claimColumn(txn, target, change, (holder) => isAdopted || listed.owners.has(holder));
+          listed.keys.add(joinKey(port, column));
+        }
         if (!isMap(value)) txn.update(portTable, port, { [column]: value });
-      declared.add(port, [...location, "ports", portName], selectMapColumns(columns));
+      }
+      declared.add(port, source, selectMapColumns(columns));
     }
   }
 }

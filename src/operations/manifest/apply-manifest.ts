@@ -5,10 +5,8 @@ import { createUnknownNameError } from "#core/util/known-names";
 import { findClosestMatch } from "#core/util/nearest";
 import type { Problem } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
-import type { DeploymentState } from "#deployment/state/deployment-state";
 import { isLoaded } from "#deployment/state/deployment-state";
 import { mayRequestKey } from "../attach/attach.ts";
-import { copyGatewayOrders } from "../attach/gateway-order.ts";
 import { getDefaultPortNames } from "../attach/port-names.ts";
 import { isReservationDenied } from "../ipam/denied-reservations.ts";
 import type {
@@ -28,7 +26,7 @@ import { listDesiredAttachments, planChassisGroupPrune, planZoneApply } from "./
 import { findAssertionDrift } from "./assertion-drift.ts";
 import { listClaims, requireDistinctNames } from "./claims.ts";
 import type { Drift } from "./drift.ts";
-import { findExistingPort, findRouter, findWithdrawnPort } from "./existing-ports.ts";
+import { findExistingPort, findRouter } from "./existing-ports.ts";
 import { findDrift } from "./find-drift.ts";
 import type { LocatedProblem } from "./location.ts";
 import { ManifestError, withLocation } from "./location.ts";
@@ -38,8 +36,10 @@ import { findMissingManifests, markIncompletePrune } from "./missing-manifests.t
 import { suspendMissingRouters } from "./missing-routers.ts";
 import { describeObsoleteObjects, findReplacedManifests, listObsoleteObjects } from "./obsolete-objects.ts";
 import { checkDeletedManifests, findUnusedNames, toEmptyManifest } from "./offboarding.ts";
-import { getCreator } from "./ownership.ts";
+import { listOwners } from "./ownership.ts";
+import { addPortDefaults } from "./port-defaults.ts";
 import { requireKnownReferences, requireSharedTransits } from "./references.ts";
+import { listSavedGroups } from "./saved-gateways.ts";
 import { findStrandedAddresses } from "./stranded-addresses.ts";
 import { findAttachmentErrors, findDrainWarnings, findIcErrors } from "./validate.ts";
 import { omitOtherZones, retainAssertedSwitches, retainSharedRows, selectZones } from "./zone-part.ts";
@@ -151,10 +151,10 @@ async function addManifestRows(session: ChangeSession, manifests: readonly Manif
     const listKeys = (section: "routers" | "ha_chassis_groups") =>
       [...specs.values()].flatMap((spec) => Object.keys(spec[section] ?? {}));
     const owned = [...view.nb.HA_Chassis_Group].filter((row) =>
-      specs.has(getCreator("HA_Chassis_Group", row) ?? ""),
+      listOwners("HA_Chassis_Group", row).some((owner) => specs.has(owner)),
     );
     const groups = [...listKeys("ha_chassis_groups"), ...owned.map(({ name }) => name)];
-    names.push(used, groups);
+    names.push(used, groups, listSavedGroups(view));
     routers.push(listKeys("routers"));
   }
   const assertedRouters = manifests
@@ -212,7 +212,7 @@ async function buildRequest(
   // Write the filters first, so that they are in effect before routes are learned through the new ports.
   const requests = [...filterChanges, ...portAdditions];
   const claims = listClaims(deployment, manifests, requests);
-  const allocation = allocateAddresses(session, planIcApply(shared, selection), shared, requests, {
+  const allocation = allocateAddresses(session, planIcApply(shared, selection, adopt), shared, requests, {
     retained,
     isDenied,
     claims,
@@ -236,10 +236,13 @@ async function buildRequest(
     ...parts.map(planZoneApply),
     ...(adoption?.edits ?? []),
   ];
-  const unassigned = zones.flatMap((request) => listUnassignedPorts(deployment, request));
-  const copied = await copyGatewayOrders(session, unassigned, listEdits(zones));
-  const copiedGateways = new Map(Array.from(copied, ([{ attachment }, gateways]) => [attachment, gateways]));
-  const edits = [...listEdits(zones.map((request) => ({ ...request, copiedGateways }))), ...deletions];
+  const adoptedPorts = new Set(adopt ? owned.map(({ row }) => row.uuid) : []);
+  const completed = await addPortDefaults(
+    session,
+    zones.map((zone) => ({ ...zone, adoptedPorts })),
+    listEdits,
+  );
+  const edits = [...listEdits(completed), ...deletions];
   const drift = [
     ...(isComplete ? findMissingManifests(deployment, shared) : []),
     ...differences.drift,
@@ -256,26 +259,6 @@ async function buildRequest(
     scopes: manifests.flatMap((manifest) => listScopes(manifest, prune)),
     detachments: prune ? manifests.flatMap(listPossibleDetachments) : [],
   };
-}
-
-/** Lists the attachments that name neither gateways nor an HA chassis group. */
-function listUnassignedPorts(
-  deployment: DeploymentState,
-  { zone, attachments, defaultGateways }: ZoneRequest,
-) {
-  const view = deployment.loadedZones.get(zone)?.view;
-  const bySwitch = groupByKeys(attachments, ({ transitSwitch }) => [transitSwitch]);
-  return attachments.flatMap((attachment) => {
-    const { transitSwitch, spec } = attachment;
-    const router = view && findRouter(view, attachment.router);
-    if (!view || !router || (spec.gateway_chassis ?? spec.ha_chassis_group) !== undefined) return [];
-    const routerPort =
-      (findExistingPort(view, attachment) ?? findWithdrawnPort(view, attachment))?.routerPort.name ??
-      spec.router_port ??
-      getDefaultPortNames(zone, router, transitSwitch).routerPort;
-    const hasListedNeighbor = (bySwitch.get(transitSwitch)?.length ?? 0) > 1;
-    return { zone, transitSwitch, routerPort, gateways: defaultGateways, hasListedNeighbor, attachment };
-  });
 }
 
 async function buildDeletion(

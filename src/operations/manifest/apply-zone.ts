@@ -5,18 +5,28 @@ import type { GatewayPriority, Schemas } from "#core/model/index";
 import { groupByKeys, joinKey } from "#core/model/index";
 import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import { PreconditionError } from "#core/model/tables/database-edit";
-import { CREATOR_KEY, ROUTER_PORT_OPTION, TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
+import {
+  CREATOR_KEY,
+  GATEWAY_MTU_OPTION,
+  ROUTER_PORT_OPTION,
+  TRANSIT_SWITCH_KEY,
+} from "#core/schema/keys/index";
 import type { HAChassisGroup, LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import { ensureAttachment, ensureLocalSwitch, findAttachment, removeAttachment } from "../attach/attach.ts";
-import { diffGateways } from "../attach/gateways.ts";
-import { pinNatRules } from "../attach/nat-rules.ts";
 import { getDefaultPortNames } from "../attach/port-names.ts";
-import { applyGatewayDrains, setConfiguredPriority } from "../gateway/gateway-drain.ts";
-import { recordChosenGateways, releaseChosenGateways } from "./chosen-gateways.ts";
+import { applyGatewayDrains } from "../gateway/gateway-drain.ts";
+import type { PortOfRouter } from "./apply-gateways.ts";
+import {
+  applyChassisGroups,
+  applyListedGateways,
+  applyUnlistedGateways,
+  listsGateways,
+} from "./apply-gateways.ts";
 import type { ManifestLocation } from "./location.ts";
 import { ManifestError, withLocation } from "./location.ts";
-import type { AttachmentManifest, ChassisPriorities, ZoneManifest } from "./manifest.ts";
+import type { AttachmentManifest, ZoneManifest } from "./manifest.ts";
 import { applyKeys, KeyDeclarations, toAnyTransaction } from "./ownership.ts";
+import { findPortRecord } from "./saved-gateways.ts";
 
 type NbTransaction = Transaction<Schemas["nb"]>;
 
@@ -33,8 +43,12 @@ export interface ZoneRequest {
   readonly prune: boolean;
   /** The zone's interconnection gateways, in order of preference. */
   readonly defaultGateways: readonly GatewayPriority[];
-  /** The result of `copyGatewayOrders`. Any other new port gets a rotation of `defaultGateways`. */
-  readonly copiedGateways?: ReadonlyMap<DesiredAttachment, readonly GatewayPriority[]>;
+  /** The results of `copyGatewayOrders`, by router port. Any other port gets a rotation of `defaultGateways`. */
+  readonly copiedGateways?: ReadonlyMap<string, readonly GatewayPriority[]>;
+  /** The `gateway_mtu` of the new ports that do not list the option, by transit switch. */
+  readonly copiedMtus?: ReadonlyMap<string, string>;
+  /** The switch ports that `--adopt` gives to their manifests, which then take over the listed gateways. */
+  readonly adoptedPorts?: ReadonlySet<Uuid>;
   /** Returns `AttachmentSpec.requestsKey` for a transit switch. */
   readonly requestsKey?: (transitSwitch: string) => boolean;
 }
@@ -87,9 +101,6 @@ export function planZoneApply(request: ZoneRequest): DatabaseEdit<"nb"> {
 function applyZone(txn: NbTransaction, request: ZoneRequest): void {
   const { zone, specs, attachments, prune } = request;
   const declared = new KeyDeclarations();
-  const gateways: (readonly Uuid[])[] = [];
-  const listMembers = (group: Uuid<"HA_Chassis_Group"> | null | undefined) =>
-    txn.get("HA_Chassis_Group", group ?? "")?.ha_chassis ?? [];
   for (const [owner, spec] of specs) {
     if (Object.keys(spec).length > 0)
       for (const { _uuid } of txn.rows("NB_Global"))
@@ -105,9 +116,8 @@ function applyZone(txn: NbTransaction, request: ZoneRequest): void {
         });
       declared.add(router._uuid, location, { options: routerSpec?.options });
     }
-    for (const [name, priorities] of Object.entries(spec.ha_chassis_groups ?? {}))
-      gateways.push(listMembers(applyChassisGroup(txn, owner, name, priorities ?? {})));
   }
+  const groups = applyChassisGroups(txn, request, specs);
 
   // An attachment that is omitted from its manifest keeps its filters until the attachment is pruned. The
   // same applies to the attachment's router and zone if the manifest omits them too. Without these filters,
@@ -119,15 +129,20 @@ function applyZone(txn: NbTransaction, request: ZoneRequest): void {
       for (const { _uuid } of [port, router, ...txn.rows("NB_Global")]) retained.add(joinKey(_uuid, owner));
 
   const isDeclared = createPortMatcher(attachments);
-  for (const [index, desired] of attachments.entries()) {
+  const ports = attachments.map((desired, index) => {
     const location = locateAttachment(zone, desired);
     const port = withLocation(location, () => applyAttachment(txn, request, desired, isDeclared, index));
     declared.add(port, location, { options: desired.spec.options });
-    const row = txn.get("Logical_Router_Port", port);
-    gateways.push(row?.gateway_chassis ?? [], listMembers(row?.ha_chassis_group));
-  }
+    return port;
+  });
+  const listed = new Set(ports);
+  const released = listRecordedPorts(txn, request).filter(
+    ({ routerPort, owner }) => !listed.has(routerPort) && !retained.has(joinKey(routerPort, owner)),
+  );
+  for (const [index, port] of released.entries()) chooseGateways(txn, request, port, ports.length + index);
   if (prune) pruneOrphanedSwitchPorts(txn, request);
-  applyGatewayDrains(txn, new Set(gateways.flat()));
+  const written = [...ports, ...released.map(({ routerPort }) => routerPort)];
+  applyGatewayDrains(txn, listGatewayRows(txn, written, groups));
   for (const table of ["NB_Global", "Logical_Router", "Logical_Router_Port"] as const)
     for (const { _uuid: uuid } of [...txn.rows(table)]) {
       const declarations = declared.list(uuid);
@@ -145,13 +160,14 @@ function applyZone(txn: NbTransaction, request: ZoneRequest): void {
  */
 function applyAttachment(
   txn: NbTransaction,
-  { zone, defaultGateways, copiedGateways, requestsKey }: ZoneRequest,
+  request: ZoneRequest,
   attachment: DesiredAttachment,
   isDeclared: PortMatcher,
   index: number,
 ): Uuid<"Logical_Router_Port"> {
   const { owner, router, transitSwitch, spec } = attachment;
-  const { router_port: name, gateway_chassis: priorities, ha_chassis_group: groupName } = spec;
+  const { zone, specs, copiedMtus, adoptedPorts, requestsKey } = request;
+  const { router_port: name } = spec;
   const { router: routerRow, ports } = findAttachment(txn, router, transitSwitch);
   const unlisted = ports.find((port) => !isDeclared(router, transitSwitch, port.router.name));
   if (unlisted !== undefined && !ports.some((port) => port.router.name === name))
@@ -168,10 +184,6 @@ function applyAttachment(
       { code: "already-exists" },
     );
   const defaults = getDefaultPortNames(zone, routerRow, transitSwitch);
-  const suggested =
-    groupName === undefined
-      ? (copiedGateways?.get(attachment) ?? rotateGateways(defaultGateways, index))
-      : [];
   const result = ensureAttachment(txn, {
     router,
     transitSwitch,
@@ -180,30 +192,60 @@ function applyAttachment(
     switchPort: spec.switch_port ?? defaults.switchPort,
     networks: spec.networks ?? null,
     mac: spec.mac ?? null,
-    gateways: priorities === undefined ? null : toGateways(priorities),
-    suggested,
+    gateways: null,
+    suggested: [],
+    mtu: spec.options?.[GATEWAY_MTU_OPTION.name] === undefined ? copiedMtus?.get(transitSwitch) : undefined,
     options: new Map(),
     routes: false,
     requestsKey: requestsKey?.(transitSwitch) ?? false,
   });
   if (result.isNew)
     txn.setKey("Logical_Switch_Port", result.switchPort, "external_ids", CREATOR_KEY.name, owner);
-  if (priorities !== undefined)
-    releaseChosenGateways(txn, result.routerPort, Object.keys(priorities), defaultGateways);
-  else if (result.usesSuggested) recordChosenGateways(txn, result.routerPort, suggested);
-  if (groupName !== undefined) {
-    const [group] = txn.find("HA_Chassis_Group", "name", groupName);
-    if (group === undefined)
-      throw new PreconditionError(
-        `ha_chassis_group ${groupName} not found in the manifest or in zone ${zone}`,
-        { code: "not-found" },
-      );
-    pinNatRules(txn, result.router, result.routerPort);
-    txn.update("Logical_Router_Port", result.routerPort, { ha_chassis_group: group._uuid });
-    const members = group.ha_chassis.flatMap((uuid) => txn.get("HA_Chassis", uuid)?.chassis_name ?? []);
-    releaseChosenGateways(txn, result.routerPort, members, defaultGateways);
-  }
+  const isReleasing = (holder: string) => specs.has(holder) || adoptedPorts?.has(result.switchPort) === true;
+  const source = locateAttachment(zone, attachment);
+  if (listsGateways(spec)) applyListedGateways(txn, request, result, { source, spec }, isReleasing);
+  else chooseGateways(txn, request, result, index);
   return result.routerPort;
+}
+
+/** Sets the gateways of a port for which no manifest lists any. `index` is the port's position in the request. */
+function chooseGateways(txn: NbTransaction, request: ZoneRequest, port: PortOfRouter, index: number): void {
+  const { specs, copiedGateways, defaultGateways } = request;
+  const row = txn.get("Logical_Router_Port", port.routerPort);
+  const owner = findPortRecord(row)?.owner;
+  applyUnlistedGateways(txn, request, port, {
+    choice: copiedGateways?.get(row?.name ?? "") ?? rotateGateways(defaultGateways, index),
+    isReturning: owner !== undefined && specs.has(owner),
+  });
+}
+
+/** Lists the ports whose gateways one of the manifests has changed, sorted by name. */
+function listRecordedPorts(txn: NbTransaction, { specs }: ZoneRequest) {
+  return [...txn.rows("Logical_Router")]
+    .flatMap(({ _uuid: router, ports }) =>
+      ports.flatMap((routerPort) => {
+        const row = txn.get("Logical_Router_Port", routerPort);
+        const owner = findPortRecord(row)?.owner;
+        return row && owner !== undefined && specs.has(owner)
+          ? { router, routerPort, owner, name: row.name }
+          : [];
+      }),
+    )
+    .sort((a, b) => (a.name < b.name ? -1 : 1));
+}
+
+/** Returns the Gateway_Chassis and HA_Chassis rows of some ports and groups. */
+function listGatewayRows(
+  txn: NbTransaction,
+  ports: readonly Uuid<"Logical_Router_Port">[],
+  groups: readonly Uuid<"HA_Chassis_Group">[],
+): Set<Uuid> {
+  const rows = ports.flatMap((uuid) => txn.get("Logical_Router_Port", uuid) ?? []);
+  const used = [...groups, ...rows.flatMap(({ ha_chassis_group }) => ha_chassis_group ?? [])];
+  return new Set<Uuid>([
+    ...rows.flatMap(({ gateway_chassis }) => gateway_chassis),
+    ...used.flatMap((uuid) => txn.get("HA_Chassis_Group", uuid)?.ha_chassis ?? []),
+  ]);
 }
 
 /**
@@ -214,10 +256,6 @@ function rotateGateways(gateways: readonly GatewayPriority[], offset: number): G
     chassis: gateways[(i + offset) % gateways.length]?.chassis ?? chassis,
     priority,
   }));
-}
-
-function toGateways(priorities: ChassisPriorities): GatewayPriority[] {
-  return Object.entries(priorities).map(([chassis, priority]) => ({ chassis, priority }));
 }
 
 /** Checks whether a manifest lists a router port. An attachment without `router_port` matches any port. */
@@ -288,26 +326,6 @@ function pruneOrphanedSwitchPorts(txn: NbTransaction, request: ZoneRequest): voi
     });
     if (orphans.length > 0) txn.mutate("Logical_Switch", ls._uuid, "ports", "delete", orphans);
   }
-}
-
-function applyChassisGroup(
-  txn: NbTransaction,
-  owner: string,
-  name: string,
-  priorities: ChassisPriorities,
-): Uuid<"HA_Chassis_Group"> {
-  const [existing] = txn.find("HA_Chassis_Group", "name", name);
-  const uuid =
-    existing?._uuid ?? txn.insert("HA_Chassis_Group", { name, external_ids: { [CREATOR_KEY.name]: owner } });
-  const members = (existing?.ha_chassis ?? []).flatMap((member) => txn.get("HA_Chassis", member) ?? []);
-  const { left: obsolete, kept, missing } = diffGateways(members, toGateways(priorities));
-  if (obsolete.length > 0) txn.mutate("HA_Chassis_Group", uuid, "ha_chassis", "delete", obsolete);
-  for (const [member, priority] of kept) setConfiguredPriority(txn, "HA_Chassis", member, priority);
-  for (const { chassis: chassis_name, priority } of missing) {
-    const member = txn.insert("HA_Chassis", { chassis_name, priority });
-    txn.mutate("HA_Chassis_Group", uuid, "ha_chassis", "insert", [member]);
-  }
-  return uuid;
 }
 
 /**

@@ -1,9 +1,13 @@
-/** Records the gateways that `apply` has chosen for a port, because no manifest lists them. */
+/**
+ * Records the gateways that `apply` has chosen for a port, because no manifest lists them. The choice serves only to
+ * detect a lost gateway. Unlike an ownership record, it belongs to no manifest and is never written back.
+ */
 import type { Transaction, Uuid } from "ovsdb-client-ts";
 import type { GatewayPriority, Schemas } from "#core/model/index";
 import { CHOSEN_GATEWAYS_KEY } from "#core/schema/keys/index";
 import type { LogicalRouterPort } from "#core/schema/nb";
 import { compareNatural } from "#core/util/natural-order";
+import { findPortRecord } from "./saved-gateways.ts";
 
 /** Stores the choice on a router port. */
 export function recordChosenGateways(
@@ -13,11 +17,13 @@ export function recordChosenGateways(
 ): void {
   const value = gateways.map(({ chassis }) => encodeURIComponent(chassis)).join();
   if (value !== "") txn.setKey("Logical_Router_Port", port, "external_ids", CHOSEN_GATEWAYS_KEY.name, value);
+  else if (CHOSEN_GATEWAYS_KEY.has(txn.get("Logical_Router_Port", port)))
+    txn.removeKey("Logical_Router_Port", port, "external_ids", CHOSEN_GATEWAYS_KEY.name);
 }
 
 /**
- * Removes the record if a manifest lists the port's gateways without a chosen one. Otherwise the record stays, so that
- * an exported manifest changes nothing.
+ * Removes the choice if a manifest lists the port's current gateways, and thereby accepts the loss of a chosen one.
+ * Otherwise the choice stays, so that an exported manifest changes nothing.
  *
  * @param gateways the zone's interconnection gateways
  */
@@ -32,11 +38,15 @@ export function releaseChosenGateways(
     txn.removeKey("Logical_Router_Port", port, "external_ids", CHOSEN_GATEWAYS_KEY.name);
 }
 
-/** Selects those of a zone's gateways that were chosen for a port. */
+/**
+ * Selects those of a zone's gateways that were chosen for a port. The result is empty while a manifest has replaced
+ * the port's gateways; the choice applies again when they return.
+ */
 export function selectChosenGateways(
   port: LogicalRouterPort | undefined,
   gateways: readonly GatewayPriority[],
 ): string[] {
+  if (findPortRecord(port) !== undefined) return [];
   const chosen = CHOSEN_GATEWAYS_KEY.get(port)?.split(",") ?? [];
   return gateways
     .map(({ chassis }) => chassis)

@@ -190,17 +190,7 @@ export function applyKeys(
     const oldValue = current.get(key);
     if (holder !== undefined && holder.owner !== owner) {
       if (isReleasing(holder.owner)) write(recordColumn, recordKey, formatRecord(owner, holder.earlierValue));
-      else if (value !== oldValue)
-        throw new ManifestError(
-          source,
-          `cannot change ${subject}: the key belongs to manifest "${holder.owner}"`,
-          {
-            code: "failed-precondition",
-            hints: [
-              `remove the key from manifest "${holder.owner}" and apply that manifest, or remove it from "${owner}"`,
-            ],
-          },
-        );
+      else if (value !== oldValue) throw createForeignKeyError(source, subject, holder.owner);
     }
     if (value === oldValue) continue;
     // A deleted or replaced secret must not remain in the record.
@@ -220,6 +210,20 @@ export function applyKeys(
     else if (declarations.some(({ owner }) => owner === holder)) continue;
     write(recordColumn, recordKey, undefined);
   }
+}
+
+/** Builds the error for a change of a key or a column that belongs to the manifest named `holder`. */
+export function createForeignKeyError(
+  source: ManifestLocation,
+  subject: string,
+  holder: string,
+): ManifestError {
+  return new ManifestError(source, `cannot change ${subject}: the key belongs to manifest "${holder}"`, {
+    code: "failed-precondition",
+    hints: [
+      `remove the key from manifest "${holder}" and apply that manifest, or remove it from "${source[0]}"`,
+    ],
+  });
 }
 
 /**
@@ -278,7 +282,8 @@ function formatRecordKey(column: string, key: string): string {
   return `${OWNERSHIP_RECORD_PREFIX}${column}:${key}`;
 }
 
-function formatRecord(owner: string, earlierValue: string | undefined): string {
+/** Formats the value of an ownership record. */
+export function formatRecord(owner: string, earlierValue: string | undefined): string {
   return earlierValue === undefined ? owner : `${owner}=${earlierValue}`;
 }
 

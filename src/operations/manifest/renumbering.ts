@@ -20,8 +20,6 @@ import {
   parsePrefix,
 } from "#core/net/prefix";
 import { SUBNET_KEY } from "#core/schema/keys/index";
-import { formatCountedNoun } from "#core/util/counted-noun";
-import type { Problem } from "#core/util/problem";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { getReservationOwner } from "../attach/reservation-edit.ts";
 import type { AddressPool } from "../ipam/address-pool.ts";
@@ -208,15 +206,5 @@ function requireFreeAddress({ attachment }: MisplacedPort, pool: AddressPool, su
   throw new PreconditionError(
     `cannot renumber ${attachment.transitSwitch}: ${formatPrefix(subnet)} has too few free addresses for its ports`,
     { code: "resource-exhausted", hints: ["choose a larger subnet"] },
-  );
-}
-
-/** Warns about the interruption, which the impact of a plan omits because it describes only the final state. */
-export function describeRenumbering(ports: readonly RenumberedPort[]): Problem[] {
-  return [...groupByKeys(ports, ({ attachment }) => [attachment.transitSwitch])].map(
-    ([name, { length }]) => ({
-      zone: null,
-      text: `renumbering ${formatCountedNoun(length, "port")} interrupts the traffic on ${name} until every zone has learned the new next hops`,
-    }),
   );
 }

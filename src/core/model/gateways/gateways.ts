@@ -286,11 +286,16 @@ export const GATEWAY_LOAD_TABLES = [
  * the fewest ports comes first, and drained gateways come last.
  *
  * @param view undefined for a zone that was not read, for which nothing is suggested
+ * @param ignoredPorts the names of the router ports that give up their gateways. Default: none.
  */
-export function suggestGateways(view: ZoneView | undefined): GatewayPriority[] {
+export function suggestGateways(
+  view: ZoneView | undefined,
+  ignoredPorts?: ReadonlySet<string>,
+): GatewayPriority[] {
   if (view === undefined) return [];
   const load = new Map<string, number>();
   for (const port of view.nb.Logical_Router_Port) {
+    if (ignoredPorts?.has(port.name)) continue;
     const preferred = findPreferredGateway(resolvePortGateways(view, port));
     if (preferred !== undefined) load.set(preferred.chassis, (load.get(preferred.chassis) ?? 0) + 1);
   }

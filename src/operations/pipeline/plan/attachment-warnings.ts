@@ -1,4 +1,4 @@
-/** Warns about the side effects of the transit ports and gateways that a change adds. */
+/** Warns about the side effects of the transit ports, addresses and gateways that a change writes. */
 
 import { listObservedTunnels } from "#analysis/trace/index";
 import { findActiveGateway, resolvePortGateways } from "#core/model/gateways/gateways";
@@ -10,10 +10,15 @@ import type { Problem } from "#core/util/problem";
 import { summarizeNames } from "#core/util/summarize-names";
 import { findCurrentRecords } from "#deployment/gateways/tunnel-observations";
 import type { DeploymentState } from "#deployment/state/deployment-state";
+import { findAddressWarnings } from "./address-changes.ts";
 
 /** @param edited the state after the edits, before the controllers react */
 export function findAttachmentWarnings(before: DeploymentState, edited: DeploymentState): Problem[] {
-  return [...findNeutronWarnings(before, edited), ...findFirstStandbyWarnings(before, edited)];
+  return [
+    ...findAddressWarnings(before, edited),
+    ...findNeutronWarnings(before, edited),
+    ...findFirstStandbyWarnings(before, edited),
+  ];
 }
 
 /** Warns about the tunnels that are down, and that a transit switch starts to use. */

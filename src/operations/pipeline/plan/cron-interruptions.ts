@@ -7,16 +7,14 @@ import type { PathCrossing, PathNetwork, PathSet, ReachabilityChange } from "#an
 import { isBroken } from "#analysis/paths/paths";
 import { analyzeReachability, predictReachability, selectChangedDomains } from "#analysis/reachability/index";
 import { joinKey, memoizeByIdentity } from "#core/model/index";
-import { hostKeys } from "#core/net/port-addresses";
-import type { ForwardingDiff } from "#core/sync/impact/forwarding-state";
 import { RECONCILERS } from "#core/sync/reconcilers/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import type { Problem } from "#core/util/problem";
-import { findConnectedRouterPort } from "#deployment/ports/resolved-ports";
 import { restrictToDomains } from "#deployment/scope/select-domains";
 import type { DomainSelector } from "#deployment/state/deployment-scope";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { SimulatedDeployment } from "../simulate/simulated-deployment.ts";
+import { listAddressChanges } from "./address-changes.ts";
 import type { ChangePlan, ChangeRequest } from "./change.ts";
 import type { PathImpact } from "./path-effects.ts";
 import { listPortMoves } from "./port-moves.ts";
@@ -51,7 +49,9 @@ export async function findCronInterruptions(
   for (const { edit } of steps) await editing.apply(edit);
   const [current, edited] = [restrict(deployment), restrict(editing.getState())];
   const moved = listPortMoves(deployment, outcome.diff).map(({ port }) => port);
-  const renumbered = listRenumberedPorts(current, edited, outcome.diff);
+  const renumbered = listAddressChanges(current, edited).flatMap(({ port, kind }) =>
+    kind === "ip" ? port.name : [],
+  );
   const redundant = paths.filter(({ effect }) => effect === "redundancy-lost");
 
   const report = async (lagging: readonly string[]) => {
@@ -85,23 +85,6 @@ export async function findCronInterruptions(
   // An interruption can also end with the first run in any of the zones.
   if (zones.length > 1 && errors.length + warnings.length === 0) await report(zones);
   return { errors, warnings };
-}
-
-/** Lists the transit ports that remain, but lose one of their IP addresses. */
-function listRenumberedPorts(
-  current: DeploymentState,
-  edited: DeploymentState,
-  { removed }: ForwardingDiff,
-): string[] {
-  return [...removed.values()].flatMap(({ kind, zone, name }) => {
-    if (kind !== "port") return [];
-    const [old, now] = [current, edited].map(({ loadedZones }) => {
-      const view = loadedZones.get(zone)?.view;
-      const port = view && findConnectedRouterPort(view, name);
-      return port && hostKeys(port.networks);
-    });
-    return now && old?.some((address) => !now.includes(address)) ? name : [];
-  });
 }
 
 /** Lists the paths that work without the change, but may not work with it while the `lagging` zones have not run. */

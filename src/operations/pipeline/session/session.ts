@@ -398,8 +398,8 @@ export class ChangeSession {
   }
 
   /** @internal Uses the load of all ports. The caller must first add `GATEWAY_LOAD_TABLES`. */
-  suggestGateways(zone: string) {
-    return suggestGateways(this.live.replicas.deployment().loadedZones.get(zone)?.view);
+  suggestGateways(zone: string, ignoredPorts?: ReadonlySet<string>) {
+    return suggestGateways(this.live.replicas.deployment().loadedZones.get(zone)?.view, ignoredPorts);
   }
 
   /** @internal Returns the configured endpoints of the zone whose `NB_Global.name` is `zone`. */

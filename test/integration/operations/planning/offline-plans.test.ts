@@ -1,10 +1,8 @@
 /** A dry run on a snapshot must equal the dry run on the servers from which the snapshot was taken. */
 import { expect, test } from "vitest";
 import { ProblemError } from "#core/util/problem";
-import { readDumps } from "#deployment/reader/index";
 import { createAbsentDatabase } from "#deployment/state/database-dump";
 import type { ZoneDumps } from "#deployment/state/deployment-state";
-import { readSnapshot, writeSnapshot } from "#deployment/state/snapshot";
 import { attachRouter } from "#operations/attach/attach-router";
 import { detachRouter } from "#operations/attach/detach-router";
 import { drainGateway, undrainGateway } from "#operations/gateway/drain";
@@ -33,7 +31,7 @@ import { createRandom, pickRandom, SEED } from "#test/harness/random";
 import { SLOW_TEST_TIMEOUT_MS } from "#test/harness/wait";
 import { addChassis } from "#test/unit/deployment/gateway-mutations";
 import type { PlannedDeployment } from "./planned-deployment.ts";
-import { addRouter, addTransitSwitch, usePlannedDeployments } from "./planned-deployment.ts";
+import { addRouter, addTransitSwitch, openOffline, usePlannedDeployments } from "./planned-deployment.ts";
 
 const createDeployment = usePlannedDeployments();
 
@@ -86,13 +84,6 @@ function generateOperation(random: () => number): Operation {
     (session, options) => undrainZone(session, zone, options),
     (session, options) => reserveAddresses(session, { transitSwitch: transit, owner: "x" }, options),
   );
-}
-
-/** Opens a session on a snapshot of the servers of `live`. */
-async function openOffline({ endpoints, timeout }: ChangeSession) {
-  const bytes = await writeSnapshot(await readDumps({ endpoints, timeout }), new Date().toISOString());
-  const { dumps } = await readSnapshot(bytes);
-  return { dumps, session: await openSession({ dumps }) };
 }
 
 /** Returns all that a dry run reports, without the UUIDs that the simulation gives to new rows. */

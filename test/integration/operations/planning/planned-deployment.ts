@@ -13,8 +13,10 @@ import { listReservations, SCHEMAS } from "#core/model/index";
 import { extendSchema, reduceSchema, ZONE_ROLE } from "#core/model/rbac/index";
 import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import type { Problem } from "#core/util/problem";
+import { readDumps } from "#deployment/reader/index";
 import type { AnyRowSource } from "#deployment/state/deployment-state";
 import { DeploymentState, getTable } from "#deployment/state/deployment-state";
+import { readSnapshot, writeSnapshot } from "#deployment/state/snapshot";
 import { exportManifest } from "#operations/manifest/index";
 import type { ChangeOptions, ChangeResult, ChangeSession, EditPlan } from "#operations/pipeline/index";
 import { SimulatedDeployment } from "#operations/pipeline/index";
@@ -235,6 +237,13 @@ export class PlannedDeployment {
     const source = zone === null ? icNb : zones[this.state.getConfigIndex(zone)]?.nb;
     return source === undefined ? [] : [...getTable(source, table)].map((row) => String(row["name"])).sort();
   }
+}
+
+/** Opens a session on a snapshot of the servers of `live`. */
+export async function openOffline({ endpoints, timeout }: ChangeSession) {
+  const bytes = await writeSnapshot(await readDumps({ endpoints, timeout }), new Date().toISOString());
+  const { dumps } = await readSnapshot(bytes);
+  return { dumps, session: await openSession({ dumps }) };
 }
 
 /** Adds a router without ports. */

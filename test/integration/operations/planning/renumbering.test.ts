@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { formatReservationKey } from "#core/model/index";
 import type { DatabaseEdit } from "#core/model/tables/database-edit";
+import { attachRouter } from "#operations/attach/attach-router";
 import type { ApplyManifestOptions } from "#operations/manifest/apply-manifest";
 import type { Manifest } from "#operations/manifest/index";
 import { applyManifest } from "#operations/manifest/index";
@@ -60,6 +61,32 @@ const listNetworks = (deployment: PlannedDeployment) =>
     deployment.getView(`az${n}`).nbIndexes.routerPortByName.get(`lr${n}-ts1`)?.networks.join(" "),
   );
 const selectStranded = (errors: string[]) => errors.filter((text) => text.includes("outside the subnets"));
+
+const ADDRESS = "169.254.100.9/24";
+const listInterruptions = (warnings: string[]) =>
+  warnings.filter((text) => text.includes("interrupts the traffic on ts1"));
+
+test.each<[string, AttachmentManifest, FixtureMutation[], number]>([
+  ["a listed address", { networks: [ADDRESS] }, [], 1],
+  ["a listed MAC", { mac: "02:00:00:00:00:09" }, [], 1],
+  ["an added address", { networks: ["169.254.100.1/24", ADDRESS] }, [], 0],
+  [
+    "the address of a disabled port",
+    { networks: [ADDRESS] },
+    [setRouterPort(1, "lr1-ts1", { enabled: false })],
+    0,
+  ],
+])("the warnings about an interruption by %s", async (_, port, mutations, count) => {
+  const { warnings } = await apply(await createDeployment(...mutations), describeSwitch(null, [port]));
+  expect(listInterruptions(warnings)).toHaveLength(count);
+});
+
+test("attach also warns about the interruption by a new address", async () => {
+  const spec = { zone: "az1", router: "lr1", transit: "ts1", addresses: [ADDRESS] };
+  const deployment = await createDeployment();
+  const { warnings } = await deployment.run((session, options) => attachRouter(session, spec, options));
+  expect(listInterruptions(warnings)).toHaveLength(1);
+});
 
 test("a new subnet moves the ports, their reservations and the learned next hops, and a second run changes nothing", async () => {
   const deployment = await createDeployment(reserve("169.254.100.1/24", "az1/lr1"));
