@@ -163,6 +163,7 @@ export type {
   ManifestSection,
   TransitRouterManifest,
   TransitSwitchManifest,
+  WaiverManifest,
   ZoneManifest,
 } from "./manifest/manifest.ts";
 export type { DomainJoin, JoinedDomain } from "./pipeline/plan/domain-joins.ts";
@@ -178,6 +179,7 @@ export type {
   Verification,
 } from "./pipeline/plan/run-types.ts";
 export { ChangeError } from "./pipeline/plan/run-types.ts";
+export type { Waiver } from "./pipeline/plan/waivers.ts";
 export type { SessionOptions } from "./pipeline/session/open-session.ts";
 export { openSession } from "./pipeline/session/open-session.ts";
 export type { ChangeSession, ReadOptions } from "./pipeline/session/session.ts";

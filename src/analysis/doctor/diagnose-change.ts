@@ -15,12 +15,14 @@ import { isFaultCause } from "../paths/paths.ts";
 import { createTotalLossTest } from "../paths/total-loss.ts";
 import type { NewlyBrokenPaths, PathPrediction } from "../reachability/index.ts";
 import { analyzeReachability } from "../reachability/index.ts";
-import { groupByCause } from "./causes.ts";
+import { groupByCause, listCauses } from "./causes.ts";
 import type { ZoneDryRuns } from "./dry-run/zone-dry-run.ts";
 import type { DoctorCheck } from "./model/check.ts";
 import { getAssertionKind } from "./model/check.ts";
 import type { DoctorFinding } from "./model/doctor-finding.ts";
 import { toDoctorFinding } from "./model/doctor-finding.ts";
+import type { Refusal } from "./refusals.ts";
+import { getFindingSubjects } from "./refusals.ts";
 import { DOCTOR_CHECKS, getCheck, runChecks } from "./run/run-checks.ts";
 
 /** A simulated change, with the inputs that only the comparison needs. */
@@ -39,7 +41,7 @@ export interface ChangeToDiagnose extends SimulatedChange {
 
 interface ChangeDiagnosis {
   /** The reasons to refuse the change, one for each cause. */
-  readonly errors: readonly Problem[];
+  readonly errors: readonly Refusal[];
   readonly warnings: readonly Problem[];
   /** The checks that report a new error after the change, whether or not it refuses the change. */
   readonly errorCodes: readonly string[];
@@ -136,12 +138,20 @@ export async function diagnoseChange(change: ChangeToDiagnose): Promise<ChangeDi
   const refused = describe("refuse", "error").sort(
     (left, right) => Number(isInvalidInput(right)) - Number(isInvalidInput(left)),
   );
+  // One refusal can combine the assertions of several manifests, under the identity of the first one.
+  const combined = new Map(
+    listCauses(after, byVerdict.get("refuse") ?? []).map(({ cause, reporters }) => [cause.id, reporters]),
+  );
   const failures = [...added].filter(
     (finding) => finding.severity === "error" && judge(finding) !== "ignore",
   );
   return {
     errorCodes: [...new Set(failures.map(({ code }) => code))],
-    errors: refused.map((finding) => ({ ...toChangeProblem(finding), waiver: finding.id })),
+    errors: refused.map((finding) => ({
+      ...toChangeProblem(finding),
+      waiver: finding.id,
+      subjects: getFindingSubjects(after, combined.get(finding.id) ?? [finding]),
+    })),
     refusedFaults: new Set(byVerdict.get("refuse")?.flatMap(({ faults = [] }) => faults)),
     warnings: describe("warn", "warning").map(toChangeProblem),
     listKnown: () => [...earlier.flatMap(diagnoseEarlier), ...findings],

@@ -41,6 +41,7 @@ export { listFixesWithTrace } from "./model/doctor-finding.ts";
 export { applyTunnelMutes, identifyObservedFault } from "./mutes/muted-tunnels.ts";
 export type { Mute, MutedDiagnosis, MuteState } from "./mutes/mutes.ts";
 export { applyMutes, omitExpiredMutes } from "./mutes/mutes.ts";
+export type { Refusal, RefusalSubjects } from "./refusals.ts";
 export { findInconsistentZones } from "./run/inconsistent-zones.ts";
 export type { BaselineOptions, DoctorReport } from "./run/run-checks.ts";
 export { DOCTOR_CHECKS, getCheck, isLossCode, runChecks } from "./run/run-checks.ts";

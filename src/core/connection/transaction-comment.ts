@@ -10,6 +10,7 @@ import { redactUrls } from "../util/secrets.ts";
 
 /** A change can have thousands of transactions, and each of them stores the comment. */
 const MAX_TEXT_CHARS = 900;
+const MAX_WAIVERS_CHARS = 10_000;
 const MAX_NAME_CHARS = 100;
 
 /** The change to which a transaction belongs. */
@@ -18,6 +19,8 @@ export interface CommentedChange {
   readonly text: string | undefined;
   /** Returns undefined while the change has no plan yet. */
   getPlanDigest(): string | undefined;
+  /** Describes each waiver that the plan uses. */
+  listWaivers(): readonly string[];
 }
 
 /** A change also writes in its probes and rollbacks, and several changes can share their connections. */
@@ -52,7 +55,8 @@ export function getTransactionComment(): string {
   const parts = [commandLine, change?.text].flatMap((part) =>
     part ? toPrintable(redactUrls(part), MAX_TEXT_CHARS) : [],
   );
-  return `${parts.join("; ") || "ovn-ic-tools"} (${facts.join(", ")})`;
+  const waivers = (change?.listWaivers() ?? []).map((waiver) => `; waiver ${redactUrls(waiver)}`).join("");
+  return `${parts.join("; ") || "ovn-ic-tools"}${toPrintable(waivers, MAX_WAIVERS_CHARS)} (${facts.join(", ")})`;
 }
 
 /** Like `getTransactionComment`, as an operation of a `transact` request. */

@@ -25,6 +25,7 @@ import type { ZoneRequest } from "./apply-zone.ts";
 import { listDesiredAttachments, planChassisGroupPrune, planZoneApply } from "./apply-zone.ts";
 import { findAssertionDrift } from "./assertion-drift.ts";
 import { listClaims, requireDistinctNames } from "./claims.ts";
+import { addDeclaredWaivers } from "./declared-waivers.ts";
 import type { Drift } from "./drift.ts";
 import { findExistingPort, findRouter } from "./existing-ports.ts";
 import { findDrift } from "./find-drift.ts";
@@ -113,7 +114,8 @@ export async function applyManifest(
       ({ drift } = request);
       return request;
     };
-    const result = await applyChange(session, build, options);
+    const buildWithWaivers = async () => addDeclaredWaivers(await build(), manifests, options);
+    const result = await applyChange(session, buildWithWaivers, options);
     const otherOwners = drift.flatMap(({ kind, manifest: name }) =>
       kind === "missing-manifest" ? name : [],
     );

@@ -1,12 +1,13 @@
 /** Relates errors to the entries of manifests, so that the caller can name the file and line. */
+import type { Refusal } from "#analysis/doctor/index";
 import { ConflictError, PreconditionError } from "#core/model/tables/database-edit";
-import type { Problem, ProblemErrorOptions } from "#core/util/problem";
+import type { ProblemErrorOptions } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
 
 /** The name of a manifest, followed by the keys that lead to one of its entries. */
 export type ManifestLocation = readonly [manifest: string, ...path: string[]];
 
-export type LocatedProblem = Problem & { readonly location: ManifestLocation };
+export type LocatedProblem = Refusal & { readonly location: ManifestLocation };
 
 export class ManifestError extends PreconditionError {
   override readonly name = "ManifestError";

@@ -76,6 +76,16 @@ export interface ZoneManifest {
   }>;
 }
 
+/** A waiver that a manifest lists. */
+export interface WaiverManifest {
+  /** The complete identity of a refusal; see `Problem.waiver`. */
+  readonly identity: string;
+  /** Why the change is acceptable. The plan and the databases' logs show it. */
+  readonly reason: string;
+  /** The last day of the waiver in UTC, as YYYY-MM-DD. It must be at most 30 days ahead. */
+  readonly until: string;
+}
+
 /** The desired state of a deployment. See json-schema/interconnection.json. */
 export interface Manifest {
   readonly version: 1;
@@ -83,6 +93,8 @@ export interface Manifest {
   readonly name?: string;
   /** The manifests of other repositories, which are not reported as missing. A final `*` matches any text. Default: none. */
   readonly ignore_owners?: readonly string[];
+  /** Accepts refusals of a change to this manifest's objects. Default: none. */
+  readonly allow?: readonly WaiverManifest[];
   readonly options?: KeyValues;
   readonly transit_switches?: ManifestSection<TransitSwitchManifest>;
   readonly transit_routers?: ManifestSection<TransitRouterManifest>;

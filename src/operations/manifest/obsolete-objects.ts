@@ -91,6 +91,7 @@ export function findReplacedManifests(
       location: [name, "name"],
       text: `manifest "${name}" lists none of the objects that its name owns, so a prune would delete ${summarizeObjects(lost).subject}`,
       waiver: REPLACE_MANIFEST_PREFIX + name,
+      subjects: { manifests: [name] },
       hints: [`if manifest "${name}" is a copy or describes another tenant, give it its own name`],
     };
   });

@@ -278,7 +278,8 @@ function listEntries({ owner, path = [], keys }: KeyDeclaration) {
   );
 }
 
-function formatRecordKey(column: string, key: string): string {
+/** Returns the key under which the owner of a map key is recorded. */
+export function formatRecordKey(column: string, key: string): string {
   return `${OWNERSHIP_RECORD_PREFIX}${column}:${key}`;
 }
 

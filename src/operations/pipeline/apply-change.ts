@@ -1,8 +1,9 @@
 // The usual kind of change: a list of edits that is simulated in all zones before it is committed.
 
 import { createHash } from "node:crypto";
+import type { Refusal } from "#analysis/doctor/index";
 import type { DatabaseEdit } from "#core/model/tables/database-edit";
-import type { Problem } from "#core/util/problem";
+import type { Hint } from "#core/util/problem";
 import { suggestArgv } from "#core/util/suggested-commands";
 import { createNameAnnotator } from "#deployment/names/neutron-names";
 import { listConnectedZones } from "#deployment/ports/resolved-ports";
@@ -15,11 +16,13 @@ import { matchesApprovedPlan } from "./plan/approved-plan.ts";
 import type { ChangePlan, ChangeRequest } from "./plan/change.ts";
 import { readChangeScope } from "./plan/change-scope.ts";
 import { findCronInterruptions } from "./plan/cron-interruptions.ts";
+import { describeJoin } from "./plan/domain-joins.ts";
 import { listDetachments, planLeftoverRouteRemoval } from "./plan/leftover-routes.ts";
 import { planChange } from "./plan/plan-change.ts";
+import { PlanWaivers } from "./plan/plan-waivers.ts";
 import { ComponentProbe, describeFault, isBlockingFault } from "./plan/probe-components.ts";
 import type { ApprovedPlan, ChangeOptions, ChangeResult, EditPlan } from "./plan/run-types.ts";
-import { isWaived, listUnusedWaivers, listWaivedZones, requireKnownWaivers } from "./plan/waivers.ts";
+import { getZoneWaiver, listWaivedZones, requireKnownWaivers } from "./plan/waivers.ts";
 import type { ChangeSession } from "./session/session.ts";
 import { createOfflineError } from "./session/stored-source.ts";
 import { describeEdit, getRowSignature } from "./simulate/describe-edit.ts";
@@ -151,7 +154,7 @@ export function applyUndo(
           annotate: createNameAnnotator(deployment),
         };
         const digest = computePlanDigest(plan, session.deployment());
-        return { ...plan, manualSteps: [], storedState: session.storedState, digest };
+        return { ...plan, waivers: [], manualSteps: [], storedState: session.storedState, digest };
       },
       commit: (step, confirmLock) =>
         commitStep(session, step, options.timeout ?? session.timeout, confirmLock),
@@ -207,7 +210,10 @@ async function preparePlan(
     const { database, zone } = step.edit;
     return { database, zone, remote: session.openTarget(step.edit).remote, ...step };
   });
-  const lost = listWaivedZones(allow).filter((zone) => deployment.isUnloaded(zone));
+  const waivers = new PlanWaivers(deployment, steps, allow, request.waivers);
+  const waivedZones = waivers.listZones();
+  moves.waiveZones(waivedZones);
+  const lost = waivedZones.filter((zone) => deployment.isUnloaded(zone));
   const components = simulated.components.filter(({ zone }) => !lost.includes(zone));
   const { faults, ...risks } = await moves.check(
     deployment,
@@ -222,25 +228,35 @@ async function preparePlan(
     ...interruptions.errors,
     ...faults.filter(isBlockingFault).map(describeFault),
   ];
-  const errors = refusals.filter((error) => !isWaived(error, allow));
+  const waived = new Set(refusals.filter((refusal) => waivers.waive(refusal)));
+  const errors = refusals
+    .filter((refusal) => !waived.has(refusal))
+    .map((refusal) => addHints(refusal, waivers.suggest(refusal)));
+  const joinHints = simulated.domainJoins
+    .map((join) => ({ ...describeJoin(join), subjects: join.subjects }))
+    .flatMap((join) => (waivers.waive(join) ? [] : waivers.suggest(join)));
+  // A zone's waiver also ends the wait for that zone, even if the zone refuses nothing.
+  if (steps.length > 0)
+    for (const zone of waivedZones)
+      if (lost.includes(zone) || risks.warnings.some(({ waiver }) => waiver === getZoneWaiver(zone)))
+        waivers.skipZone(zone);
   const warnings = [
-    ...refusals.filter((error) => isWaived(error, allow)),
-    // Do not warn about unused waivers if the plan is empty. A command that is run a second time has no
-    // steps, and therefore none of the errors that it had to waive the first time.
-    ...(steps.length === 0 ? [] : listUnusedWaivers(refusals, allow)),
+    ...waived,
+    ...waivers.describeUnused(),
     ...simulated.warnings,
     ...risks.warnings,
     ...interruptions.warnings,
     ...faults.filter((fault) => !isBlockingFault(fault)).map(describeFault),
   ];
-  const { domainJoins, connections, impact, paths, hasLocalPaths, predictedFailure, unknownZones } =
-    simulated;
+  const { connections, impact, paths, hasLocalPaths, predictedFailure, unknownZones } = simulated;
   const annotate = createNameAnnotator(deployment);
-  const annotateProblem = (problem: Problem) => ({ ...problem, text: annotate(problem.text) });
+  const annotateProblem = (problem: Refusal) => ({ ...omitSubjects(problem), text: annotate(problem.text) });
   return {
     plan: {
       steps,
-      domainJoins,
+      domainJoins: simulated.domainJoins.map(omitSubjects),
+      waivers: waivers.listUsed(),
+      ...(joinHints.length > 0 && { joinHints }),
       connections,
       impact,
       paths,
@@ -263,6 +279,15 @@ async function preparePlan(
       isWritten: outcome !== null,
     },
   };
+}
+
+function addHints(refusal: Refusal, hints: readonly Hint[]): Refusal {
+  return hints.length === 0 ? refusal : { ...refusal, hints: [...(refusal.hints ?? []), ...hints] };
+}
+
+/** The subjects serve only the waivers, and are part of neither the output nor the digest. */
+function omitSubjects<T extends Pick<Refusal, "subjects">>({ subjects: _, ...rest }: T): Omit<T, "subjects"> {
+  return rest;
 }
 
 /** Predicts the outcome of an empty plan. */
@@ -289,7 +314,7 @@ function computePlanDigest(
   const content = JSON.stringify([
     ic.icNb.IC_NB_Global.first()?._uuid,
     steps.map(({ edit, rows }) => [edit.database, edit.zone, rows.map(getRowSignature)]),
-    domainJoins,
+    domainJoins.map(omitSubjects),
     connections,
     impact,
     paths.map(({ effect, sets }) => [effect, sets]),

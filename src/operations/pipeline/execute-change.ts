@@ -15,7 +15,7 @@ import { LockLostError, LockUnavailableError } from "./commit/writer-lock.ts";
 import { describeJoin } from "./plan/domain-joins.ts";
 import type { ChangeOptions, ChangeResult, LockEvent, PreparedPlan, Verification } from "./plan/run-types.ts";
 import { ChangeError } from "./plan/run-types.ts";
-import { isWaived, selectOverride } from "./plan/waivers.ts";
+import { formatWaiver, isWaived, selectOverride } from "./plan/waivers.ts";
 
 /**
  * The maximum number of planning attempts. Planning is repeated if the writer lock is lost, or after a conflict with
@@ -108,7 +108,11 @@ class ChangeRun<Plan extends PreparedPlan> {
     try {
       // Tracking the context slows down all promises on Node.js 20, and a dry run writes nothing.
       if (dryRun) return await this.#runAttempts();
-      const change = { text, getPlanDigest: () => this.#plan?.digest };
+      const change = {
+        text,
+        getPlanDigest: () => this.#plan?.digest,
+        listWaivers: () => this.#plan?.waivers?.map(formatWaiver) ?? [],
+      };
       return await withChangeComment(change, () => this.#runAttempts());
     } finally {
       for (const remove of removeListeners) remove();
@@ -287,7 +291,8 @@ function requireAcceptablePlan(
   plan: PreparedPlan,
   { force = false, allow = [] }: Pick<ChangeOptions, "force" | "allow">,
 ): void {
-  const joins = (plan.domainJoins ?? []).map(describeJoin).filter((join) => !isWaived(join, allow));
+  const accepted = [...allow, ...(plan.waivers ?? []).map(({ identity }) => identity)];
+  const joins = (plan.domainJoins ?? []).map(describeJoin).filter((join) => !isWaived(join, accepted));
   const errors = force ? [] : plan.errors;
   const override = selectOverride(errors);
   const reason =
@@ -312,6 +317,7 @@ function requireAcceptablePlan(
           ],
         },
         ...(join.hints ?? []),
+        ...(plan.joinHints ?? []),
         ...hints,
       ],
     });

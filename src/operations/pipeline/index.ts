@@ -4,7 +4,7 @@ export { applyChange, applyUndo } from "./apply-change.ts";
 export { acquireWriterLock } from "./commit/writer-lock.ts";
 export type { ChangeDriver } from "./execute-change.ts";
 export { executeChange } from "./execute-change.ts";
-export type { ChangeRequest, ChangeScope, Detachment } from "./plan/change.ts";
+export type { ChangeRequest, ChangeScope, Detachment, PlanStep } from "./plan/change.ts";
 export type { PathImpact } from "./plan/path-effects.ts";
 export { planChange } from "./plan/plan-change.ts";
 export { listPortBindings } from "./plan/port-moves.ts";
@@ -22,7 +22,16 @@ export type {
 } from "./plan/run-types.ts";
 export { CHANGE_OPTIONS, ChangeError } from "./plan/run-types.ts";
 export { listSuspendedZones } from "./plan/validate.ts";
-export { getZoneWaiver, isWaived, listWaivedZones, REPLACE_MANIFEST_PREFIX } from "./plan/waivers.ts";
+export type { Waiver } from "./plan/waivers.ts";
+export {
+  formatWaiver,
+  getZoneWaiver,
+  IDENTITY_FORMS,
+  isCompleteIdentity,
+  isWaived,
+  listWaivedZones,
+  REPLACE_MANIFEST_PREFIX,
+} from "./plan/waivers.ts";
 export type { IcTableSelection, OpenDatabase, SessionSettings } from "./session/session.ts";
 export { ChangeSession, SESSION } from "./session/session.ts";
 export type { StoredState } from "./session/stored-source.ts";

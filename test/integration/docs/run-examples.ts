@@ -24,6 +24,7 @@ const REPORT_COMMAND = `printf '${SEPARATOR}%s${SEPARATOR}%s${SEPARATOR}%s${SEPA
 const VOLATILE_PATTERNS: readonly [RegExp, string][] = [
   [/[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/g, "UUID"],
   [/\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(\.\d+)?Z?/g, "TIME"],
+  [/(?<=until:? "?)\d{4}-\d\d-\d\d/g, "DAY"],
   [/\d+(\.\d+)? (ms|s|KiB|kB)\b/g, "SIZE"],
   [/\/tmp\/[\w./-]+/g, "PATH"],
   [/(?<= row "[^"]+" )\([0-9a-f]{8}\)/g, "ROW"],

@@ -31,6 +31,7 @@ import { formatTransaction } from "../format/shell-command.ts";
 import { buildCtlCommandLine } from "./ctl-command-line.ts";
 import type { WriteOptions } from "./options.ts";
 import { formatPlanEffects } from "./plan-effects.ts";
+import { formatUsedWaivers } from "./used-waivers.ts";
 
 /** Up to `maxItems` errors or warnings are shown in full. A longer list is cut to `maxLines` lines. */
 const PROBLEM_LIMITS = { maxItems: 10, maxLines: 6 };
@@ -58,6 +59,7 @@ export function describeResult(result: ChangeResult & { readonly drift?: readonl
     digest,
     steps: steps.map(({ step, written }) => ({ ...describeStep(step), written })),
     domainJoins,
+    waivers: plan.waivers.length === 0 ? undefined : plan.waivers,
     connections,
     impact,
     paths,
@@ -116,6 +118,7 @@ export function formatPlan(
       steps.flatMap(({ rows }) => rows),
       formatPlanEffects(plan, palette, verbose),
     ),
+    ...formatUsedWaivers(plan, palette),
   ];
   return `${lines.join("\n")}\n`;
 }

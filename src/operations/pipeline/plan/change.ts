@@ -1,14 +1,16 @@
 /** The input and output types of the planner. All write commands use the same planner. */
 
-import type { DoctorFinding } from "#analysis/doctor/index";
+import type { DoctorFinding, Refusal } from "#analysis/doctor/index";
 import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import type { ForwardingDiff, ForwardingState } from "#core/sync/impact/forwarding-state";
 import type { RowDescription } from "#core/sync/plan/index";
-import type { Problem } from "#core/util/problem";
+import type { Hint, Problem } from "#core/util/problem";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { ControllerWrite } from "../simulate/controller-writes.ts";
 import type { SimulatedEdit } from "../simulate/simulate-edit.ts";
+import type { LocatedJoin } from "./domain-joins.ts";
 import type { EditPlan } from "./run-types.ts";
+import type { Waiver } from "./waivers.ts";
 
 /** A process that passes on changes: a zone's controller, its ovn-northd, or ovn-controller on a gateway. */
 export interface Component {
@@ -95,6 +97,19 @@ export interface GatewayDrainRequest {
   readonly awaitedPorts?: readonly string[];
 }
 
+/** The waivers that the manifests of a request list. */
+export interface DeclaredWaivers {
+  /** The entries that have not expired. */
+  readonly entries: readonly Waiver[];
+  /** Returns a function that lists the manifests that must all have the waiver of a refusal; none if they cannot. */
+  createSignerFinder(
+    deployment: DeploymentState,
+    steps: readonly PlanStep[],
+  ): (refusal: Refusal) => readonly string[];
+  /** Returns the entry that some manifests lack, or without manifests the reason why no entry can help. */
+  suggest(identity: string, manifests: readonly string[]): Hint;
+}
+
 /** The change that a command requests. */
 export interface ChangeRequest {
   /** The transactions, in the order in which they are committed. */
@@ -105,7 +120,8 @@ export interface ChangeRequest {
    */
   readonly gatewayDrain?: GatewayDrainRequest;
   /** Command-specific reasons to refuse the change. `--force` or their `waiver` overrides them. */
-  readonly errors?: readonly Problem[];
+  readonly errors?: readonly Refusal[];
+  readonly waivers?: DeclaredWaivers;
   readonly warnings?: readonly Problem[];
   /** Problems that remain after the change and that the operator must correct. They cause exit status 2. */
   readonly manualSteps?: readonly Problem[];
@@ -163,7 +179,9 @@ export interface PlanStep {
 
 /** A validated change and its predicted effects. */
 export interface ChangePlan
-  extends Omit<EditPlan, "steps" | "manualSteps" | "storedState" | "annotate" | "digest"> {
+  extends Omit<EditPlan, "steps" | "manualSteps" | "storedState" | "annotate" | "digest" | "waivers"> {
+  readonly errors: readonly Refusal[];
+  readonly domainJoins: readonly LocatedJoin[];
   /** Edits that change nothing are omitted. */
   readonly steps: readonly PlanStep[];
   /** The processes that must pass on the change. They have not been probed. */

@@ -16,6 +16,7 @@
  * and filters it gives them. Only a hub's service and a `reachable` assertion count as intent (`isDeclaredPair`).
  */
 
+import type { RefusalSubjects } from "#analysis/doctor/index";
 import { formatIdentity } from "#analysis/doctor/index";
 import type { RouterPair } from "#analysis/reachability/index";
 import { joinKey, memoizeByIdentity } from "#core/model/index";
@@ -73,13 +74,18 @@ export interface DomainJoin {
   readonly waiver: string;
 }
 
+/** A join, with the routers or transits that it connects. */
+export interface LocatedJoin extends DomainJoin {
+  readonly subjects: Required<Pick<RefusalSubjects, "members">>;
+}
+
 /**
  * A join that is found from the configuration alone: a new link, or a port that learns every tag. `causes`
  * checks whether this join explains a newly connected pair of routers. Such a pair needs no waiver of its
  * own.
  */
 interface ConfiguredJoin {
-  readonly join: DomainJoin;
+  readonly join: LocatedJoin;
   readonly causes: (pair: RouterPair) => boolean;
 }
 
@@ -94,7 +100,7 @@ export function findDomainJoins(
   after: DeploymentState,
   routed: readonly RouterPair[],
   recovering: readonly string[],
-): DomainJoin[] {
+): LocatedJoin[] {
   const isOpened = ({ from, to, wasDelivered }: RouterPair) =>
     !wasDelivered && ![from, to].some(({ zone }) => recovering.includes(zone));
   const opened = routed.filter(isOpened);
@@ -148,7 +154,10 @@ export function findDomainJoins(
   const joins = [configured.map(({ join }) => join), traced, openPorts, remaining].flatMap((own) =>
     own.toSorted((a, b) => compareNatural(a.text, b.text)),
   );
-  return [...new Map(joins.map((join) => [join.waiver, join])).values()];
+  return [...groupByKeys(joins, ({ waiver }) => [waiver]).values()].flatMap((same) => {
+    const members = same.flatMap(({ subjects }) => subjects.members);
+    return same.slice(-1).map((join) => ({ ...join, subjects: { members } }));
+  });
 }
 
 const ALTERNATIVES: Readonly<Record<DomainJoin["kind"], Hint>> = {
@@ -248,7 +257,8 @@ function findOpenTagPorts(
         listAttachedRouters(after, from).some(
           (attached) => attached.zone === zone && attached.router._uuid === router,
         ) && listNearestTransits(after, to).includes(transit);
-      return [{ join: { kind: "tags", domains: [], text, waiver }, causes }];
+      const subjects = { members: [toRouter(port)] };
+      return [{ join: { kind: "tags", domains: [], text, waiver, subjects }, causes }];
     });
   });
 }
@@ -288,7 +298,7 @@ function describeOpenPort({
   name,
   transit,
   pairs,
-}: ReturnType<typeof findOpenPorts>[number]): DomainJoin {
+}: ReturnType<typeof findOpenPorts>[number]): LocatedJoin {
   const labels = [...new Set(pairs.map(({ to }) => to.label))].sort(compareNatural);
   const routers = summarizeNames("router", labels).join();
   return {
@@ -296,6 +306,7 @@ function describeOpenPort({
     domains: [],
     text: `lets port ${name} in ${zone} learn the routes of ${routers}, which filters keep apart from other tenants on ${transit}`,
     waiver: formatIdentity(JOIN_DOMAINS_WAIVER, [zone, `port=${name}`]),
+    subjects: { members: pairs.map(({ from }) => from) },
   };
 }
 
@@ -313,7 +324,7 @@ function findSeparateSwitches(
   before: DeploymentState,
   after: DeploymentState,
   pair: RouterPair,
-): DomainJoin | null {
+): LocatedJoin | null {
   // If the change puts both routers into the same tenant, compare the switches that they had before. A router
   // that had no private switch then simply becomes a part of that tenant, which is not a join.
   const state = getLinkedParts(after)(pair.from) === getLinkedParts(after)(pair.to) ? before : after;
@@ -325,7 +336,7 @@ function comparePrivateSwitches(
   after: DeploymentState,
   { from, to }: RouterPair,
   isPrivate: (transit: string) => boolean,
-): DomainJoin | null {
+): LocatedJoin | null {
   const listPrivate = (router: RouterMember) => listNearestTransits(state, router).filter(isPrivate);
   const sides = [listPrivate(from), listPrivate(to)] as const;
   const domain = findRoutingDomain(after, from);
@@ -342,7 +353,7 @@ function findSeparateTenants(
   before: DeploymentState,
   after: DeploymentState,
   pair: RouterPair,
-): DomainJoin | null {
+): LocatedJoin | null {
   const [own, other] = [findTenant(before, pair.from), findTenant(before, pair.to)];
   if (own === null || other === null || own === other) return null;
   if (own.domain === other.domain && pair.findBarrier() === "filter") return describeFilteredPair(pair, "");
@@ -355,7 +366,7 @@ function findSeparateLabels(
   before: DeploymentState,
   after: DeploymentState,
   pair: RouterPair,
-): DomainJoin | null {
+): LocatedJoin | null {
   const [a, b] = sortRouters(pair);
   const findDifferent = (list: typeof listRouterOwners) =>
     [before, after]
@@ -366,6 +377,7 @@ function findSeparateLabels(
   const tags = findDifferent(listPortTags)?.sort(compareNatural);
   if (tags !== undefined)
     return createFilterJoin(
+      pair,
       `joins the tenants with route tags ${tags.join(" and ")}`,
       tags.map((tag) => `tag=${tag}`),
     );
@@ -373,16 +385,18 @@ function findSeparateLabels(
   return owners === undefined ? null : describeFilteredPair(pair, ` (owners ${owners.join(" and ")})`);
 }
 
-function describeFilteredPair(pair: RouterPair, suffix: string): DomainJoin {
+function describeFilteredPair(pair: RouterPair, suffix: string): LocatedJoin {
   const labels = sortRouters(pair).map(({ label }) => label);
   return createFilterJoin(
+    pair,
     `joins ${labels.join(" and ")}, which a filter kept apart${suffix}`,
     labels.flatMap((label) => label.split("/")),
   );
 }
 
-function createFilterJoin(text: string, key: readonly string[]): DomainJoin {
-  return { kind: "filter", domains: [], text, waiver: formatIdentity(JOIN_DOMAINS_WAIVER, key) };
+function createFilterJoin({ from, to }: RouterPair, text: string, key: readonly string[]): LocatedJoin {
+  const waiver = formatIdentity(JOIN_DOMAINS_WAIVER, key);
+  return { kind: "filter", domains: [], text, waiver, subjects: { members: [from, to] } };
 }
 
 function sortRouters({ from, to }: RouterPair) {
@@ -397,7 +411,7 @@ function areDisjoint(a: readonly string[], b: readonly string[]): boolean {
   return a.length > 0 && b.length > 0 && !a.some((item) => b.includes(item));
 }
 
-function describeDomains(tenants: readonly JoinedDomain[]): DomainJoin {
+function describeDomains(tenants: readonly JoinedDomain[]): LocatedJoin {
   const domains = tenants.toSorted((a, b) => compareNatural(formatDomain(a), formatDomain(b)));
   return {
     kind: "private-switches",
@@ -407,10 +421,15 @@ function describeDomains(tenants: readonly JoinedDomain[]): DomainJoin {
       JOIN_DOMAINS_WAIVER,
       domains.map((domain) => listTransits(domain).join("+")),
     ),
+    subjects: { members: domains.flatMap((domain) => listMembers({ ...domain, routers: [] })) },
   };
 }
 
-function listMembers({ routers, transitSwitches, transitRouters }: RoutingDomain): RoutingDomainMember[] {
+function listMembers({
+  routers,
+  transitSwitches,
+  transitRouters,
+}: Pick<RoutingDomain, "routers" | "transitSwitches" | "transitRouters">): RoutingDomainMember[] {
   return [
     ...transitSwitches.map((name) => ({ kind: "transit-switch", name }) as const),
     ...transitRouters.map((name) => ({ kind: "transit-router", name }) as const),

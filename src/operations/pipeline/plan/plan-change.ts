@@ -27,7 +27,7 @@ import { listDrainedZones, simulateUndrain } from "../simulate/zone-drain.ts";
 import { findAttachmentWarnings, findDownTunnelWarnings } from "./attachment-warnings.ts";
 import type { ChangePlan, ChangeRequest, PlanStep } from "./change.ts";
 import { classifyComponents, listBusyComponents } from "./components.ts";
-import type { DomainJoin } from "./domain-joins.ts";
+import type { LocatedJoin } from "./domain-joins.ts";
 import { findDomainJoins } from "./domain-joins.ts";
 import { planWithLimitations } from "./limitations.ts";
 import { listConnections, summarizePathEffects } from "./path-effects.ts";
@@ -236,7 +236,9 @@ async function planInState(
       ...findDownTunnelWarnings(deployment, after),
       ...diagnosis.warnings,
       // A drain must stay possible during an outage, and an undrain only restores the configured gateways.
-      ...(request.gatewayDrain ? routerLosses.map(({ waiver: _, ...problem }) => problem) : []),
+      ...(request.gatewayDrain
+        ? routerLosses.map(({ waiver: _, subjects: _subjects, ...problem }) => problem)
+        : []),
     ],
     components: classifyComponents(deployment, busy, request, {
       affected: affected.map(({ name }) => name),
@@ -276,7 +278,7 @@ async function findJoinsWithoutDrains(
   states: readonly [DeploymentState, DeploymentState],
   isAffected: DomainFilter,
   recovering: readonly string[],
-): Promise<DomainJoin[]> {
+): Promise<LocatedJoin[]> {
   const [before, after] = [await simulateUndrain(states[0]), await simulateUndrain(states[1])];
   // Pass the original states to `isAffected`. It compares rows, and would take the rows that the two
   // simulations have inserted for differences.

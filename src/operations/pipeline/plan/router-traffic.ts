@@ -3,6 +3,7 @@
  * redirections differently for none, one and several gateway ports, and a transit port is usually such a port.
  */
 
+import type { Refusal } from "#analysis/doctor/index";
 import type { ComparedStates, RouterLoss } from "#analysis/reachability/index";
 import { findRouterLosses, withMemoizationInBoth } from "#analysis/reachability/index";
 import type { FaultId } from "#core/model/diagnostics/faults";
@@ -14,7 +15,6 @@ import { hasBehavior } from "#core/model/releases/releases";
 import type { LogicalRouter } from "#core/schema/nb";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { groupByKeys, selectDistinct } from "#core/util/group-by";
-import type { Problem } from "#core/util/problem";
 import { formatNameList } from "#core/util/summarize-names";
 import { getRouterTrafficWaiver } from "./waivers.ts";
 
@@ -30,7 +30,7 @@ const REDIRECTION_HINT =
 export function findRouterTrafficErrors(
   states: ComparedStates,
   refusedFaults: ReadonlySet<FaultId>,
-): Problem[] {
+): Refusal[] {
   const [before, after] = states;
   const earlierZones = new Map(
     [...before.loadedZones].map(([name, zone]) => [before.getConfigIndex(name), zone]),
@@ -50,7 +50,7 @@ export function findRouterTrafficErrors(
         const losses = findRouterLosses(states, [earlier, zone], old).filter((loss) => !isRefused(loss));
         const byCause = groupByKeys(losses, ({ obstacle }) => [getFaultId(obstacle)]);
         return [...byCause.values()].flatMap((group) =>
-          describeLosses(zone.name, router.name, isResized ? ports.length : null, group),
+          describeLosses(zone.name, router, isResized ? ports.length : null, group),
         );
       });
     }),
@@ -73,10 +73,10 @@ function movesLoadBalancers(before: ZoneView, after: ZoneView, router: LogicalRo
 /** @param gatewayPorts the new number of gateway ports; null if a port only moves */
 function describeLosses(
   zone: string,
-  router: string,
+  { name: router, _uuid: uuid }: LogicalRouter,
   gatewayPorts: number | null,
   losses: readonly RouterLoss[],
-): Problem[] {
+): Refusal[] {
   const obstacle = losses.find((loss) => loss.obstacle.certain)?.obstacle ?? losses[0]?.obstacle;
   if (obstacle === undefined) return [];
   const flows = selectDistinct(
@@ -89,5 +89,6 @@ function describeLosses(
     `${change}, router ${router} ${obstacle.certain ? "would" : "may"} ` +
     `lose its own traffic (${formatNameList(flows)}): ${obstacle.text}`;
   const hints = obstacle.cause === "no-localnet-port" && (gatewayPorts ?? 0) > 1 ? [REDIRECTION_HINT] : [];
-  return [{ zone, text, hints, waiver: getRouterTrafficWaiver(zone, router) }];
+  const subjects = { members: [{ kind: "router", zone, uuid }] } as const;
+  return [{ zone, text, hints, waiver: getRouterTrafficWaiver(zone, router), subjects }];
 }

@@ -5,22 +5,27 @@ import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import type { Impact } from "#core/sync/impact/impact";
 import type { RowDescription } from "#core/sync/plan/index";
 import { is } from "#core/util/arguments";
-import type { Problem } from "#core/util/problem";
+import type { Hint, Problem } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
 import type { NameAnnotator } from "#deployment/names/neutron-names";
 import type { StoredState } from "../session/stored-source.ts";
 import type { SimulatedEdit } from "../simulate/simulate-edit.ts";
 import type { DomainJoin } from "./domain-joins.ts";
 import type { PathImpact, RouterConnection } from "./path-effects.ts";
+import type { Waiver } from "./waivers.ts";
 
 /** A validated list of steps. Steps that have already been applied are omitted. */
 export interface PreparedPlan<Step = unknown> {
   /** The steps, in the order in which they are committed. */
   readonly steps: readonly Step[];
-  /** Reasons to refuse the change unless it is forced. An error that `allow` waives is a warning instead. */
+  /** Reasons to refuse the change unless it is forced. A waived error is a warning instead. */
   readonly errors: readonly Problem[];
-  /** Reasons to refuse the change unless `allow` has their waivers or `join-domains`. */
+  /** Reasons to refuse the change unless they are waived. */
   readonly domainJoins?: readonly DomainJoin[];
+  /** The waivers that the plan uses. They are not part of the digest. */
+  readonly waivers?: readonly Waiver[];
+  /** @internal The entries with which manifests can waive the joins that refuse the change. */
+  readonly joinHints?: readonly Hint[];
   /** Identifies everything that a reviewer approves. Equivalent plans have the same digest. */
   readonly digest: string;
 }
@@ -44,6 +49,8 @@ export interface EditStep {
 export interface EditPlan extends PreparedPlan<EditStep> {
   /** The connections between tenants, each of which needs a waiver. */
   readonly domainJoins: readonly DomainJoin[];
+  /** The waivers that the plan uses, from `ChangeOptions.allow` and from manifests. They are not part of the digest. */
+  readonly waivers: readonly Waiver[];
   /** All newly connected routers, including those that need no waiver. */
   readonly connections: readonly RouterConnection[];
   /** The routes, gateways and NAT rules that change. */
@@ -146,7 +153,8 @@ export interface ChangeOptions<Plan extends PreparedPlan = EditPlan> {
   /** Applies the plan even if it has errors, or if the writer lock cannot be acquired. Default: false. */
   readonly force?: boolean | undefined;
   /**
-   * The causes of a refusal to waive; see `Problem.waiver`. An unknown reason causes a `ProblemError`. Default: none.
+   * The causes of a refusal to waive; see `Problem.waiver`. An unknown reason causes a `ProblemError`, and an unused
+   * one a warning. Default: none.
    *
    * - a finding's identity, or the code of its check unless that check reports unrelated faults
    * - a `DomainJoin.waiver`, or `join-domains` for all joins: the plan may connect tenants, which `force` does not allow
@@ -170,8 +178,8 @@ export interface ChangeOptions<Plan extends PreparedPlan = EditPlan> {
   readonly expectedDigest?: string;
   /**
    * The text that the servers log with each transaction, such as a ticket number. It is shortened to 900 characters,
-   * and its control characters are escaped. The user, the host and the plan's digest follow it. It is not part of the
-   * digest. Default: `ovn-ic-tools`.
+   * and its control characters are escaped. The used waivers, the user, the host and the plan's digest follow it. It
+   * is not part of the digest. Default: `ovn-ic-tools`.
    */
   readonly comment?: string | undefined;
   /** @internal The plan that has `expectedDigest`. A drain or undrain is limited to its ports. */

@@ -1,7 +1,6 @@
-/** The reasons in `ChangeOptions.allow`. Each waives one cause of a refusal. */
+/** The forms of a waiver, in `ChangeOptions.allow` and in manifests. Each waives one cause of a refusal. */
 
 import { DOCTOR_CHECKS, findIdentityCode, getCheck } from "#analysis/doctor/index";
-import { findClosestMatch } from "#core/util/nearest";
 import type { OptionReference, Problem } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
 import type { DeploymentState } from "#deployment/state/deployment-state";
@@ -11,11 +10,39 @@ export const JOIN_DOMAINS_WAIVER = "join-domains";
 export const REPLACE_MANIFEST_PREFIX = "replace-manifest=";
 const ROUTER_TRAFFIC_PREFIX = "router-traffic=";
 const ZONE_PREFIX = "unreachable-zone=";
+const CRON_PREFIX = "cron-zone=";
+/** The starts of the complete identities, except those of findings, and the placeholders for their rest. */
+const FORMS = [
+  [`${JOIN_DOMAINS_WAIVER}:`, "NAMES"],
+  [REPLACE_MANIFEST_PREFIX, "NAME"],
+  [ROUTER_TRAFFIC_PREFIX, "ZONE/ROUTER"],
+  [CRON_PREFIX, "NAME"],
+  [ZONE_PREFIX, "NAME"],
+] as const;
+/** The forms of a complete identity, for messages. */
+export const IDENTITY_FORMS = ["CODE:NAMES", ...FORMS.map((form) => form.join(""))].join(", ");
 /**
  * The maximum number of finding identities in a suggested `--allow` option. A longer list would fill the
  * screen, and each error already shows its own identity.
  */
 const MAX_SUGGESTED_IDENTITIES = 6;
+
+/** An entry of `ChangeOptions.allow`, or of `allow` in a manifest. */
+export interface Waiver {
+  /** The accepted cause of a refusal. Only in `ChangeOptions.allow` can it also be a check's code or `join-domains`. */
+  readonly identity: string;
+  /** The manifest that lists the waiver; null for `ChangeOptions.allow`. */
+  readonly manifest: string | null;
+  /** The manifest's explanation; null for `ChangeOptions.allow`. */
+  readonly reason: string | null;
+  /** The last day of the waiver in UTC, as YYYY-MM-DD; null for `ChangeOptions.allow`. */
+  readonly until: string | null;
+}
+
+/** Formats a waiver for a plan and for the databases' logs. The text is not escaped. */
+export function formatWaiver({ identity, manifest, reason, until }: Waiver): string {
+  return manifest === null ? identity : `${identity} (manifest ${manifest}, until ${until}): ${reason}`;
+}
 
 /** Returns the reason that lets a change proceed without a zone. */
 export function getZoneWaiver(zone: string): string {
@@ -24,7 +51,7 @@ export function getZoneWaiver(zone: string): string {
 
 /** Returns the reason that lets a change interrupt traffic until the next run of a zone that runs from cron. */
 export function getCronWaiver(zone: string): string {
-  return `cron-zone=${zone}`;
+  return CRON_PREFIX + zone;
 }
 
 /** Returns the reason that lets a change stop traffic of a router that needs no transit. */
@@ -36,12 +63,28 @@ export function listWaivedZones(allow: readonly string[] = []): string[] {
   return allow.flatMap((reason) => (reason.startsWith(ZONE_PREFIX) ? reason.slice(ZONE_PREFIX.length) : []));
 }
 
-/** Checks whether `allow` has the waiver of an error, or the code of the check that the waiver belongs to. */
-export function isWaived({ waiver }: Problem, allow: readonly string[]): boolean {
-  if (waiver === undefined) return false;
-  if (isJoinWaiver(waiver) && allow.includes(JOIN_DOMAINS_WAIVER)) return true;
+/** Lists the reasons that waive an error: its identity, and the code of its check or `join-domains`. */
+export function listAcceptingReasons({ waiver }: Problem): string[] {
+  if (waiver === undefined) return [];
+  if (isJoinWaiver(waiver)) return [waiver, JOIN_DOMAINS_WAIVER];
   const code = findIdentityCode(waiver);
-  return allow.includes(waiver) || (code !== undefined && isWaivableByCode(code) && allow.includes(code));
+  return code !== undefined && isWaivableByCode(code) ? [waiver, code] : [waiver];
+}
+
+/** Checks whether `allow` has one of the reasons that waive an error. */
+export function isWaived(error: Problem, allow: readonly string[]): boolean {
+  return listAcceptingReasons(error).some((reason) => allow.includes(reason));
+}
+
+/** Checks whether a reason has a known form and names its subject, unlike the code of a check or `join-domains`. */
+export function isCompleteIdentity(reason: string): boolean {
+  const code = findIdentityCode(reason);
+  const prefixes = code !== undefined && isCheckCode(code) ? [`${code}:`] : FORMS.map(([prefix]) => prefix);
+  return prefixes.some((prefix) => reason.startsWith(prefix) && reason !== prefix);
+}
+
+function isCheckCode(code: string): boolean {
+  return DOCTOR_CHECKS.some((check) => check.code === code);
 }
 
 function isJoinWaiver(reason: string): boolean {
@@ -62,43 +105,15 @@ export function requireKnownWaivers({ zones }: DeploymentState, allow: readonly 
   for (const reason of allow) {
     const reject = (why: string, hint: string) =>
       new ProblemError(`cannot allow "${reason}": ${why}`, { code: "invalid-argument", hints: [hint] });
-    if (reason === JOIN_DOMAINS_WAIVER || isJoinWaiver(reason)) continue;
-    if (reason.startsWith(REPLACE_MANIFEST_PREFIX) || reason.startsWith(ROUTER_TRAFFIC_PREFIX)) continue;
-    const prefix = [ZONE_PREFIX, getCronWaiver("")].find((candidate) => reason.startsWith(candidate));
-    if (prefix !== undefined) {
-      if (zones.has(reason.slice(prefix.length))) continue;
+    const prefix = [ZONE_PREFIX, CRON_PREFIX].find((candidate) => reason.startsWith(candidate));
+    if (prefix !== undefined && !zones.has(reason.slice(prefix.length)))
       throw reject("unknown reason", `the zones are ${[...zones.keys()].join(", ")}`);
-    }
-    const code = findIdentityCode(reason) ?? reason;
-    if (!DOCTOR_CHECKS.some((check) => check.code === code))
-      throw reject(
-        "unknown reason",
-        `expected a finding's identity or code, ${JOIN_DOMAINS_WAIVER}, ${REPLACE_MANIFEST_PREFIX}NAME, ${getRouterTrafficWaiver("ZONE", "ROUTER")}, ${getCronWaiver("NAME")} or ${getZoneWaiver("NAME")}`,
-      );
-    if (code === reason && !isWaivableByCode(code))
+    if (reason === JOIN_DOMAINS_WAIVER || isCompleteIdentity(reason)) continue;
+    if (!isCheckCode(reason))
+      throw reject("unknown reason", `expected a check's code, ${JOIN_DOMAINS_WAIVER}, ${IDENTITY_FORMS}`);
+    if (!isWaivableByCode(reason))
       throw reject("the check reports many kinds of faults", "use the identity that the refusal prints");
   }
-}
-
-/**
- * Returns a warning for each identity in `allow` that waives none of `refusals`. This is not an error, so that a
- * script keeps working after the fault has been fixed.
- */
-export function listUnusedWaivers(refusals: readonly Problem[], allow: readonly string[]): Problem[] {
-  const waivers = refusals.flatMap(({ waiver }) => waiver ?? []);
-  const missing = waivers.filter((waiver) => !allow.includes(waiver));
-  return [...new Set(allow)]
-    .filter((reason) => findIdentityCode(reason) !== undefined || reason.startsWith(ROUTER_TRAFFIC_PREFIX))
-    .filter((reason) => !waivers.includes(reason))
-    .map((reason) => {
-      const meant = findClosestMatch(reason, missing);
-      const hints = meant === undefined ? [] : [`a similar error has the identity ${meant}`];
-      return {
-        zone: null,
-        text: `waiver ${reason} is unused: no error of this plan has that identity`,
-        hints,
-      };
-    });
 }
 
 /** Returns the narrowest option that overrides all of the errors. */

@@ -37,7 +37,7 @@ const DRY_RUN_HINT: Hint = {
 export class MoveGuard {
   readonly #session: ChangeSession;
   readonly #options: ChangeOptions & { readonly timeout: number };
-  readonly #waivedZones: readonly string[];
+  readonly #waivedZones: Set<string>;
   /** Why each peer has failed its test. The next plan does not wait for these peers again. */
   readonly #silentPeers = new Map<string, string>();
   readonly #cronZones = new Set<string>();
@@ -51,7 +51,12 @@ export class MoveGuard {
   constructor(session: ChangeSession, options: ChangeOptions & { readonly timeout: number }) {
     this.#session = session;
     this.#options = options;
-    this.#waivedZones = listWaivedZones(options.allow);
+    this.#waivedZones = new Set(listWaivedZones(options.allow));
+  }
+
+  /** Adds zones that the manifests of a plan waive. They stay waived while the plan's moves are verified. */
+  waiveZones(zones: readonly string[]): void {
+    for (const zone of zones) this.#waivedZones.add(zone);
   }
 
   /**
@@ -87,8 +92,7 @@ export class MoveGuard {
     // Testing the previous gateways can take a whole timeout, so it is done only if it can avoid a refusal.
     const isAvoidable = (fault: Probed) =>
       (fault.kind !== "gateway" || fault.isSender) && isBlockingFault(fault);
-    const mayBeRefused =
-      faults.some(isAvoidable) || risks.some(({ zone }) => !this.#waivedZones.includes(zone));
+    const mayBeRefused = faults.some(isAvoidable) || risks.some(({ zone }) => !this.#waivedZones.has(zone));
     const working = isUndo ? [] : mayBeRefused ? await this.#selectWorkingMoves(moves, faults) : moves;
     const endangered = new Set([...listMovePeers(working), ...(working.length > 0 ? this.#cronZones : [])]);
     // In a dry run, a peer that does not respond causes only a warning. The peer may run OVN's controller,
@@ -142,11 +146,11 @@ export class MoveGuard {
     const findings: Problem[] = [];
     const notes: string[] = [];
     for (const zone of peers) {
-      const failure = this.#waivedZones.includes(zone) ? "was not tested" : failures.get(zone);
+      const failure = this.#waivedZones.has(zone) ? "was not tested" : failures.get(zone);
       if (failure === undefined) notes.push(`${zone}: the move was confirmed by the peer's controller.`);
       else findings.push({ zone, text: `the move is not confirmed: the peer's controller ${failure}` });
     }
-    const lagging = [...failures.keys()].filter((zone) => !this.#waivedZones.includes(zone));
+    const lagging = [...failures.keys()].filter((zone) => !this.#waivedZones.has(zone));
     const gateways = isOwn && !request.gatewayDrain?.isUndo ? this.#listNewGateways(request) : [];
     const underlayNotes = describeUntestedUnderlay(gateways);
     return { isOwn, lagging, findings, underlayNotes, ...(peers.length > 0 && { notes }) };
@@ -224,7 +228,7 @@ export class MoveGuard {
     for (const [zone, failure] of await this.#probePeers(untested, this.#options.signal))
       this.#silentPeers.set(zone, failure);
     return peers.flatMap((zone) => {
-      const reason = this.#waivedZones.includes(zone) ? "is not tested" : this.#silentPeers.get(zone);
+      const reason = this.#waivedZones.has(zone) ? "is not tested" : this.#silentPeers.get(zone);
       if (reason === undefined) return [];
       const text = `traffic from this peer may be lost: its controller ${reason}`;
       return { zone, text, waiver: getZoneWaiver(zone) };
@@ -238,7 +242,7 @@ export class MoveGuard {
     awaitedGateways?: readonly string[],
   ): Promise<Map<string, string>> {
     const { dryRun, timeout } = this.#options;
-    const zones = peers.filter((peer) => !this.#waivedZones.includes(peer));
+    const zones = peers.filter((peer) => !this.#waivedZones.has(peer));
     if (zones.length === 0) return new Map();
     const probed = await this.#session.probe({ timeout, signal, zones, awaitedGateways, increment: !dryRun });
     return new Map(

@@ -30,22 +30,27 @@ export function findViolations(deployment: DeploymentState, expect: Assertion["e
 
 export function toAssertionFinding(deployment: DeploymentState, result: AssertionResult): Finding {
   const { zone, assertion, transitSwitch, subject, trace, causedBy } = result;
-  const { from, to, from_prefix, to_prefix, protocol, port, expect } = assertion;
   return {
     zone: subject?.zone ?? zone,
-    key: [
-      transitSwitch,
-      ...from.split("/"),
-      expect,
-      ...to.split("/"),
-      ...labelColumns({ from_prefix, to_prefix, protocol, port }),
-    ],
+    key: getStoredAssertionKey(transitSwitch.name, assertion),
     isShared: true,
     text: describeAssertionResult(result),
     rows: [transitSwitch, ...(subject ? [subject.row] : []), ...listResponsibleEnds(deployment, result)],
     ...(causedBy && { causedBy }),
     fix: trace ? [traceFix(trace)] : [],
   };
+}
+
+/** Returns the `Finding.key` of an assertion on a transit switch. */
+export function getStoredAssertionKey(transitSwitch: string, assertion: Assertion): string[] {
+  const { from, to, from_prefix, to_prefix, protocol, port, expect } = assertion;
+  return [
+    transitSwitch,
+    ...from.split("/"),
+    expect,
+    ...to.split("/"),
+    ...labelColumns({ from_prefix, to_prefix, protocol, port }),
+  ];
 }
 
 /**

@@ -1,7 +1,9 @@
-// Tests changes that connect two tenants. Only the last test writes such a change.
+// Tests changes that connect two tenants. Only the last tests write such a change.
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
+import { parse } from "yaml";
+import { readTransactionLog } from "#test/harness/databases/transaction-log";
 import { expireWaits } from "#test/harness/expiring-waits";
 import { shareTenants } from "#test/harness/icctl/tenants";
 import { parseJsonOutput } from "#test/harness/json-output";
@@ -31,19 +33,28 @@ describe("a change between tenants", { timeout: 120_000 }, () => {
     expect(stderr).toMatch(/refused because of \d+ errors?/);
   });
 
-  test("attaching a router of one zone is not a join, but moving it to another tenant is", async () => {
+  test("attaching a router of one zone is not a join, but moving it to another tenant needs a waiver", async () => {
     await (await getSandbox()).run("ovn-nbctl", ["lr-add", "extra"], "az1");
     const file = join(createTempDirectory(), "extra.json");
-    const apply = (transitSwitch: string) => {
+    const apply = (transitSwitch: string, allow: unknown[] = []) => {
       const port = { gateway_chassis: { "az1-gw1": 1 } };
       const routers = { extra: { transit_switches: { [transitSwitch]: port } } };
-      writeFileSync(file, JSON.stringify({ version: 1, name: "extra", zones: { az1: { routers } } }));
+      writeFileSync(file, JSON.stringify({ version: 1, name: "extra", allow, zones: { az1: { routers } } }));
       return expireWaits(/^verification: .*not claimed/, () => run(`apply ${file} --prune --force --yes`));
     };
     const first = await apply("ts-t1");
     expect(first.stdout + first.stderr).toContain("Applied");
     const second = await apply("ts-t2");
     expect(second.stderr).toContain(`refused because the change ${JOIN}`);
+
+    const entry = parse(/allow in manifest "extra": (\{identity: "join.*)/.exec(second.stderr)?.[1] ?? "");
+    const waiver = `join-domains:ts-t1/ts-t2 (manifest extra, until ${entry.until}): one\\nteam`;
+    const third = await apply("ts-t2", [{ ...entry, reason: "one\nteam" }]);
+    expect(third.stdout).toContain(`Waivers:\n  ${waiver}\n`);
+    const log = readTransactionLog(join((await getSandbox()).dir, "az1/ovnnb_db.db"));
+    expect(log.map(({ comment }) => comment)).toContainEqual(
+      expect.stringContaining(`; waiver ${waiver} (user `),
+    );
   });
 
   test("attach --allow join-domains --force connects the tenants", async () => {
@@ -53,6 +64,7 @@ describe("a change between tenants", { timeout: 120_000 }, () => {
     expect(parseJsonOutput(stdout)).toMatchObject({
       status: "applied",
       domainJoins: [{ text: JOIN }],
+      waivers: [{ identity: "join-domains", manifest: null, reason: null, until: null }],
     });
   });
 });

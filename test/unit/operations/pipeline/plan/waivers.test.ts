@@ -2,9 +2,10 @@ import { expect, test } from "vitest";
 import type { Problem } from "#core/util/problem";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { planChange } from "#operations/pipeline/index";
+import type { PlanStep } from "#operations/pipeline/plan/change";
+import { PlanWaivers } from "#operations/pipeline/plan/plan-waivers";
 import {
   isWaived,
-  listUnusedWaivers,
   listWaivedZones,
   requireKnownWaivers,
   selectOverride,
@@ -84,15 +85,36 @@ test.each([
   expect(() => requireKnownWaivers(HEALTHY, [reason])).toThrow(message);
 });
 
-test("a mistyped identity gets a warning with the similar identity, and an unused code gets none", () => {
-  const allow = ["IC0627:az1/lr2/a", "IC0408"];
-  expect(listUnusedWaivers([createError("IC0627:az1/lr1/a")], allow)).toEqual([
+function listUnusedWaivers(errors: readonly Problem[], allow: readonly string[]): Problem[] {
+  // Only the number of steps matters.
+  const waivers = new PlanWaivers(HEALTHY, [{} as PlanStep], allow);
+  for (const error of errors) waivers.waive(error);
+  return waivers.describeUnused();
+}
+
+test("a mistyped identity gets a warning with the similar identity", () => {
+  expect(listUnusedWaivers([createError("IC0627:az1/lr1/a")], ["IC0627:az1/lr2/a"])).toEqual([
     {
       zone: null,
       text: "waiver IC0627:az1/lr2/a is unused: no error of this plan has that identity",
       hints: ["a similar error has the identity IC0627:az1/lr1/a"],
     },
   ]);
+});
+
+test.each([
+  ["IC0408", "IC0408:az1"],
+  ["join-domains", "join-domains:a/b"],
+  ...[
+    "join-domains:a/b",
+    "replace-manifest=red",
+    "router-traffic=az1/lr1",
+    "cron-zone=az1",
+    "unreachable-zone=az1",
+  ].map((identity) => [identity, identity]),
+])("%s gets a warning unless it waives %s", (reason, identity) => {
+  expect(listUnusedWaivers([], [reason])).toHaveLength(1);
+  expect(listUnusedWaivers([createError(identity)], [reason])).toEqual([]);
 });
 
 test("the hint for many errors lists neither their identities nor their code", () => {
