@@ -36,7 +36,12 @@ import { getManifestName } from "./manifest.ts";
 import { findMissingManifests, markIncompletePrune } from "./missing-manifests.ts";
 import { suspendMissingRouters } from "./missing-routers.ts";
 import { describeObsoleteObjects, findReplacedManifests, listObsoleteObjects } from "./obsolete-objects.ts";
-import { checkDeletedManifests, findUnusedNames, toEmptyManifest } from "./offboarding.ts";
+import {
+  checkDeletedManifests,
+  checkEmptiedManifests,
+  planChassisGroupRelease,
+  toEmptyManifest,
+} from "./offboarding.ts";
 import { listOwners } from "./ownership.ts";
 import { addPortDefaults } from "./port-defaults.ts";
 import { requireKnownReferences, requireSharedTransits } from "./references.ts";
@@ -221,7 +226,13 @@ async function buildRequest(
   });
   const { zones, icEdit, planned } = allocation;
   requireSharedTransits(deployment, planned, manifests, requests);
-  const deletions = prune ? [...zones.map(planChassisGroupPrune), planIcPrune(retained)] : [];
+  const deletions = prune
+    ? [
+        ...zones.map(planChassisGroupPrune),
+        ...zones.flatMap((request) => planChassisGroupRelease(request, shared)),
+        planIcPrune(retained),
+      ]
+    : [];
   const obsolete = listObsoleteObjects(session, retained, zones);
   errors.push(findReplacedManifests(deployment, shared, obsolete, requests));
   errors.push(findStrandedAddresses(deployment, allocation, prune ? obsolete : []));
@@ -231,7 +242,7 @@ async function buildRequest(
   const differences = findDrift(context, options.dryRun === true);
   warnings.push(differences.warnings);
   warnings.push(adoption?.warnings ?? findUnownedObjects(claims));
-  if (prune) warnings.push(findUnusedNames(deployment, manifests));
+  if (prune) warnings.push(checkEmptiedManifests(deployment, manifests));
   warnings.push(allocation.warnings);
   const listEdits = (parts: readonly ZoneRequest[]) => [
     icEdit,

@@ -1,11 +1,13 @@
 /** Checks the removal of everything that a name owns, by a deletion or by the prune of an emptied manifest. */
 
-import { TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
+import type { DatabaseEdit } from "#core/model/tables/database-edit";
+import { CREATOR_KEY, ROUTER_PORT_OPTION, TRANSIT_SWITCH_KEY } from "#core/schema/keys/index";
 import { groupByKeys } from "#core/util/group-by";
 import type { Problem } from "#core/util/problem";
 import { summarizeNames } from "#core/util/summarize-names";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { TRANSIT_KINDS } from "./apply-ic.ts";
+import type { ZoneRequest } from "./apply-zone.ts";
 import { listDesiredAttachments } from "./apply-zone.ts";
 import { findExistingPort, findWithdrawnPort } from "./existing-ports.ts";
 import { ManifestError } from "./location.ts";
@@ -68,22 +70,77 @@ export function checkDeletedManifests(
   });
 }
 
-/** Reports manifests that have only a name and own no objects, because a wrong name would silently prune nothing. */
-export function findUnusedNames(deployment: DeploymentState, manifests: readonly Manifest[]): Problem[] {
-  let owners: ReadonlySet<string> | undefined;
-  return manifests.flatMap((manifest) => {
-    const { version: _version, name, ...sections } = manifest;
-    if (name === undefined || Object.values(sections).some((section) => section !== undefined)) return [];
-    owners ??= listAllOwners(deployment);
-    if (owners.has(name)) return [];
-    return {
+/** Lists the names of the manifests that have nothing but a name. Their prune must leave that name without objects. */
+function listEmptiedNames(manifests: readonly Manifest[]): string[] {
+  return manifests.flatMap(({ version: _version, name, ...sections }) =>
+    name === undefined || Object.values(sections).some((section) => section !== undefined) ? [] : name,
+  );
+}
+
+/**
+ * Warns about the emptied manifests whose prune does not have the expected result. A wrong name would silently prune
+ * nothing, and the file of a name that keeps a transit cannot be deleted yet.
+ */
+export function checkEmptiedManifests(
+  deployment: DeploymentState,
+  manifests: readonly Manifest[],
+): Problem[] {
+  const emptied = listEmptiedNames(manifests);
+  if (emptied.length === 0) return [];
+  const owners = listAllOwners(deployment);
+  const unused = emptied
+    .filter((name) => !owners.has(name))
+    .map((name) => ({
       zone: null,
       text: `manifest "${name}" owns no transit switches or ports to prune`,
       hints: [
         "if it was offboarded, delete its file; otherwise, check its name: the owner of an object is in external_ids:ovn-ic-apply",
       ],
-    };
+    }));
+  const kept = TRANSIT_KINDS.flatMap(({ table, section }) => {
+    const listing = groupByKeys(manifests, (manifest) => Object.keys(manifest[section] ?? {}));
+    return [...deployment.ic.icNb[table]].flatMap((row) => {
+      const [owner, [other] = []] = [getCreator(table, row), listing.get(row.name)];
+      if (owner === undefined || other === undefined || !emptied.includes(owner)) return [];
+      return {
+        zone: null,
+        text: `manifest "${owner}" still owns ${row.name}, because manifest "${getManifestName(other)}" lists it`,
+        hints: [`remove ${row.name} from the other manifests before you delete the file of "${owner}"`],
+      };
+    });
   });
+  return [...unused, ...kept];
+}
+
+/**
+ * Plans the release of the HA chassis groups of emptied manifests that others still use. A group passes to a manifest
+ * that lists it, or else to the owner of a port that uses it, so that it is still pruned with its last port. Apply
+ * this edit after `planChassisGroupPrune`.
+ */
+export function planChassisGroupRelease(
+  { zone, specs }: ZoneRequest,
+  manifests: readonly Manifest[],
+): DatabaseEdit<"nb">[] {
+  const emptied = new Set<string | undefined>(listEmptiedNames(manifests));
+  const fill: DatabaseEdit<"nb">["fill"] = (txn) => {
+    const groups = [...txn.rows("HA_Chassis_Group")].filter((group) => emptied.has(CREATOR_KEY.get(group)));
+    if (groups.length === 0) return;
+    const listing = groupByKeys(specs, ([, spec]) => Object.keys(spec.ha_chassis_groups ?? {}));
+    const users = groupByKeys(txn.rows("Logical_Switch_Port"), (port) =>
+      Array.from(
+        txn.find("Logical_Router_Port", "name", ROUTER_PORT_OPTION.get(port) ?? ""),
+        (row) => row.ha_chassis_group,
+      ),
+    );
+    for (const { _uuid, name } of groups) {
+      const owners = (users.get(_uuid) ?? []).flatMap((port) => CREATOR_KEY.get(port) ?? []);
+      const heir = listing.get(name)?.[0]?.[0] ?? owners.sort()[0];
+      txn.verify("HA_Chassis_Group", _uuid, ["external_ids"]);
+      if (heir === undefined) txn.removeKey("HA_Chassis_Group", _uuid, "external_ids", CREATOR_KEY.name);
+      else txn.setKey("HA_Chassis_Group", _uuid, "external_ids", CREATOR_KEY.name, heir);
+    }
+  };
+  return emptied.size === 0 ? [] : [{ database: "nb", zone, fill }];
 }
 
 function isPort({ kind }: ManifestObject): boolean {

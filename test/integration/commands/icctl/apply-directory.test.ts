@@ -77,7 +77,7 @@ test("only the owner can share a transit switch, and existing ports stay when it
   expect(await apply({ owner, guest }, "--force")).toMatchObject(refused);
   expect(await apply({ owner: shared, guest: owner + guest })).toMatchObject(SUCCESS);
   expect((await run("export", "--switch=hub")).stdout).toContain("  hub:\n    shared: true\nzones:");
-  expect(await apply({ owner, guest }, "--prune")).toMatchObject(SUCCESS);
+  expect(await apply({ owner: `${owner}ignore_owners: [c]`, guest }, "--prune")).toMatchObject(SUCCESS);
   expect(await apply({ guest }, "--dry-run")).toMatchObject(SUCCESS);
   expect(await apply({ guest: shared + attach("vpc-t3", "hub") })).toMatchObject(refused);
   expect(await apply({ guest: shared })).toMatchObject(refusal("cannot share hub"));

@@ -7,7 +7,7 @@ import { detachRouter } from "#operations/attach/detach-router";
 import type { ApplyManifestOptions } from "#operations/manifest/apply-manifest";
 import type { Manifest } from "#operations/manifest/index";
 import { applyManifest, exportManifest } from "#operations/manifest/index";
-import type { AttachmentManifest, KeyValues } from "#operations/manifest/manifest";
+import type { AttachmentManifest, KeyValues, ZoneManifest } from "#operations/manifest/manifest";
 import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import {
   addIc,
@@ -555,4 +555,30 @@ test("an emptied manifest offboards a tenant of a hub, and its revert onboards i
   expect(await prune(deployment, hub)).toMatchObject({ ...clean, targets: [] });
   expect(await prune(deployment, [hub, tenant])).toMatchObject(clean);
   expect(deployment.getAttachment("az2", "lr2", "ts1")).toMatchObject(port);
+});
+
+test.each<[string, ZoneManifest, string | undefined]>([
+  ["lists", { ha_chassis_groups: { group: { gw1: 20 } } }, "other"],
+  ["uses", attach("lr1", { ha_chassis_group: "group" }), "other"],
+  ["does not need", {}, undefined],
+])("an emptied manifest leaves a group to another manifest that %s it", async (_, az1, heir) => {
+  const deployment = await createDeployment(setSwitchPort(1, "ts1-az1", ownedBy("other")));
+  const owner: Manifest = {
+    version: 1,
+    name: "old",
+    zones: { az1: { ha_chassis_groups: { group: { gw1: 20 } } } },
+  };
+  const other: Manifest = { version: 1, name: "other", zones: { az1: { ...attach("lr1"), ...az1 } } };
+  await prune(deployment, [owner, other]);
+  await prune(deployment, [{ version: 1, name: "old" }, other]);
+  const [group] = deployment.getView("az1").nb.HA_Chassis_Group;
+  expect(group?.external_ids.get("ovn-ic-apply")).toBe(heir);
+  expect(await prune(deployment, other)).toMatchObject({ targets: [], result: { drift: [] } });
+});
+
+test("an emptied manifest warns about its switch that another manifest keeps", async () => {
+  const deployment = await createDeployment(addTransitSwitch("ts2", ownedBy("old")));
+  const other: Manifest = { version: 1, name: "other", transit_switches: { ts2: null } };
+  const { warnings } = await prune(deployment, [{ version: 1, name: "old" }, other]);
+  expect(warnings).toEqual([expect.stringContaining('"old" still owns ts2')]);
 });
