@@ -213,7 +213,7 @@ export default {
       ["ipam", "gateway", "zone", "rbac", "repair"],
       ["attach", "snapshot"],
       ["manifest"],
-      ["inventory"],
+      ["inventory", "summary"],
     ]),
     ...ordered("src/operations/pipeline", [["session", "simulate"], ["plan"], ["commit"], ["verify"]]),
     {

@@ -5,11 +5,11 @@ import type { DatabaseName } from "#core/model/index";
 import { DATABASE_NAMES, SCHEMAS } from "#core/model/index";
 import type { SyncResult } from "#core/sync/pass/result";
 import type { RowCounts, RowDescription } from "#core/sync/plan/index";
-import { countRows } from "#core/sync/plan/index";
+import { countRows, toChangedObject } from "#core/sync/plan/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { toPrintable } from "#core/util/printable";
 import type { TerminalPalette } from "../shared/colors.ts";
-import { formatDatabaseDiffs, formatImpact, formatPlanSummary } from "../shared/format/plan.ts";
+import { formatImpact, formatObjectDiffs, formatPlanSummary, formatRowDiffs } from "../shared/format/plan.ts";
 import { formatJsonOutput } from "../shared/json-output.ts";
 import { printError } from "../shared/output.ts";
 
@@ -85,7 +85,14 @@ export function formatSyncPlan(
     return diff.rows.length === 0 ? [] : diff;
   });
   const effects = impact ? formatImpact(impact, palette, verbose) : ["  unknown: the plan is incomplete"];
-  return `${[...formatDatabaseDiffs(diffs, palette, verbose), ...formatPlanSummary(rows, effects)].join("\n")}\n`;
+  // Each row that a controller writes, such as a route, is an object of its own.
+  const changes = verbose
+    ? formatRowDiffs(diffs, palette)
+    : formatObjectDiffs(
+        diffs.map((diff) => ({ ...diff, objects: diff.rows.map(toChangedObject) })),
+        palette,
+      );
+  return `${[...changes, ...formatPlanSummary(rows, effects)].join("\n")}\n`;
 }
 
 function sumRowCounts(rows: readonly RowDescription[]): RowCounts {

@@ -48,7 +48,7 @@ export function defineSyncCommand(): Command {
     )
     .addOption(new Option("--watch", "Keep reconciling until interrupted").conflicts("dryRun"))
     .option("--dry-run", "Print the planned changes without writing; exit 2 if there are any")
-    .option("-v, --verbose", "With --dry-run, show all rows and effects of a large change")
+    .option("-v, --verbose", "With --dry-run, show all rows, columns and effects")
     .option("--quiet", "Print only errors and warnings")
     .option("--json", "Print JSON; with --watch, one line per transaction")
     .addOption(

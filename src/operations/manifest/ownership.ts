@@ -296,8 +296,3 @@ function formatKeyValue(value: KeyValue): string | undefined {
 function toMap(value: unknown): ReadonlyMap<string, string> {
   return value instanceof Map ? value : new Map();
 }
-
-/** Checks whether a label of the form `COLUMN:KEY` names the key that records a row's manifest. */
-export function namesCreatorKey(label: string): boolean {
-  return label.endsWith(`:${CREATOR_KEY.name}`);
-}

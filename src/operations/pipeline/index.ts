@@ -36,7 +36,8 @@ export type { IcTableSelection, OpenDatabase, SessionSettings } from "./session/
 export { ChangeSession, SESSION } from "./session/session.ts";
 export type { StoredState } from "./session/stored-source.ts";
 export { summarizeForwarding } from "./simulate/deployment-forwarding.ts";
-export { isDefaultValue } from "./simulate/describe-edit.ts";
+export type { DescribedChange } from "./simulate/describe-edit.ts";
+export { describeChanges, isDefaultValue } from "./simulate/describe-edit.ts";
 export { SimulatedDeployment } from "./simulate/simulated-deployment.ts";
 export { describeUntestedUnderlay } from "./verify/move-guard.ts";
 export { listTransitScopes, listZoneScopes } from "./verify/remaining-work.ts";

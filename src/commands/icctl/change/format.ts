@@ -4,17 +4,16 @@ import { findIdentityCode } from "#analysis/doctor/index";
 import type { TerminalPalette, TextStyle } from "#commands/shared/colors";
 import type { DatabaseDiff } from "#commands/shared/format/plan";
 import {
-  formatDatabaseDiffs,
   formatDatabaseName,
   formatImpact,
+  formatObjectDiffs,
   formatPlanSummary,
+  formatRowDiffs,
 } from "#commands/shared/format/plan";
 import { createRepeatedErrorFilter } from "#commands/shared/format/repeated-errors";
 import { shortenList } from "#commands/shared/format/shorten";
 import { formatCommandHint, formatHintLines, toProblemJson } from "#commands/shared/hints";
 import { SCHEMAS } from "#core/model/index";
-import { isOwnershipKey } from "#core/model/tables/ownership-keys";
-import type { RowDescription } from "#core/sync/plan/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { putDistinctFirst } from "#core/util/group-by";
 import { toPrintable } from "#core/util/printable";
@@ -22,9 +21,9 @@ import type { Problem } from "#core/util/problem";
 import { suggestCommand } from "#core/util/suggested-commands";
 import { summarizeNames } from "#core/util/summarize-names";
 import type { Drift } from "#operations/manifest/drift";
-import { namesCreatorKey } from "#operations/manifest/ownership";
 import type { ChangeResult, EditPlan, EditStep, Verification } from "#operations/pipeline/index";
 import { redactRow } from "#operations/pipeline/index";
+import { summarizePlan } from "#operations/summary/summarize-plan";
 import type { CtlTargets } from "../databases/ctl-target.ts";
 import { addHintTarget } from "../databases/ctl-target.ts";
 import { formatTransaction } from "../format/shell-command.ts";
@@ -42,8 +41,12 @@ interface StepReport extends DatabaseDiff {
   readonly argv: readonly string[];
 }
 
-function describeDiff({ zone, database, remote, rows }: EditStep): DatabaseDiff {
-  return { zone, database: SCHEMAS[database].name, endpoint: remote, rows: rows.map(redactRow) };
+function describeDatabase({ zone, database, remote }: EditStep): Omit<DatabaseDiff, "rows"> {
+  return { zone, database: SCHEMAS[database].name, endpoint: remote };
+}
+
+function describeDiff(step: EditStep): DatabaseDiff {
+  return { ...describeDatabase(step), rows: step.rows.map(redactRow) };
 }
 
 function describeStep(step: EditStep): StepReport {
@@ -89,7 +92,7 @@ export function formatWrittenDatabases({ steps }: ChangeResult): string {
   return Object.entries({ Written: true, "Possibly written": null, "Not written": false })
     .flatMap(([label, state]) => {
       const names = steps.flatMap(({ step, written }) =>
-        written === state ? formatDatabaseName(describeDiff(step)) : [],
+        written === state ? formatDatabaseName(describeDatabase(step)) : [],
       );
       return names.length === 0 ? [] : `${label}: ${[...new Set(names)].join(", ")}`;
     })
@@ -101,42 +104,37 @@ interface FormatOptions extends Pick<WriteOptions, "commands" | "verbose"> {
   readonly ctlTargets?: CtlTargets | undefined;
 }
 
-/** Formats the changed rows, their totals and the impact. With `commands`, shows commands instead of rows. */
-export function formatPlan(
-  plan: EditPlan,
-  palette: TerminalPalette,
-  { commands = false, verbose = false, ctlTargets }: FormatOptions,
-): string {
-  const { steps, annotate } = plan;
-  const presentRow = (row: RowDescription) => ({ ...hideOwnershipRecords(row), name: annotate(row.name) });
-  const diffs = steps.map(describeDiff).map((diff) => ({ ...diff, rows: diff.rows.map(presentRow) }));
-  const lines = [
-    ...(commands
-      ? steps.flatMap((step) => [formatTransaction(describeStep(step), ctlTargets), ""])
-      : formatDatabaseDiffs(diffs, palette, verbose)),
-    ...formatPlanSummary(
-      steps.flatMap(({ rows }) => rows),
-      formatPlanEffects(plan, palette, verbose),
-    ),
-    ...formatUsedWaivers(plan, palette),
-  ];
-  return `${lines.join("\n")}\n`;
+/** Formats the changes, their totals and the impact. */
+export function formatPlan(plan: EditPlan, palette: TerminalPalette, options: FormatOptions): string {
+  const { lines, changes } = formatChanges(plan, palette, options);
+  const effects = formatPlanEffects(plan, palette, options.verbose);
+  return `${[...lines, ...formatPlanSummary(changes, effects), ...formatUsedWaivers(plan, palette)].join("\n")}\n`;
 }
 
-/**
- * Hides the ownership keys that `apply` writes, and shows a note instead. The keys are still shown with
- * `--json` and `--commands`.
- */
-function hideOwnershipRecords(row: RowDescription): RowDescription {
-  const all = Object.entries(row.columns);
-  const visible = all.filter(([column]) => !isOwnershipKey(column.slice(column.indexOf(":") + 1)));
-  if (visible.length === all.length) return row;
-  const adopter = all.find(([column]) => namesCreatorKey(column))?.[1];
-  const why =
-    adopter !== undefined && "new" in adopter
-      ? `adopted by manifest "${adopter.new}"`
-      : `the manifest's ownership records ${visible.length === 0 ? "change" : "also change"}`;
-  return { ...row, columns: Object.fromEntries(visible), why };
+/** Formats the changed objects. `verbose` shows the rows of each transaction instead, and `commands` its command. */
+function formatChanges(
+  { steps, annotate }: EditPlan,
+  palette: TerminalPalette,
+  { commands = false, verbose = false, ctlTargets }: FormatOptions,
+) {
+  const annotateName = <T extends { readonly name: string }>(item: T) => ({
+    ...item,
+    name: annotate(item.name),
+  });
+  if (commands || verbose) {
+    const lines = commands
+      ? steps.flatMap((step) => [formatTransaction(describeStep(step), ctlTargets), ""])
+      : formatRowDiffs(
+          steps.map(describeDiff).map((diff) => ({ ...diff, rows: diff.rows.map(annotateName) })),
+          palette,
+        );
+    return { lines, changes: steps.flatMap(({ rows }) => rows) };
+  }
+  const diffs = summarizePlan(steps).map(({ step, objects }) => ({
+    ...describeDatabase(step),
+    objects: objects.map(annotateName),
+  }));
+  return { lines: formatObjectDiffs(diffs, palette), changes: diffs.flatMap(({ objects }) => objects) };
 }
 
 /** Formats problems as `error: az1: text (IC0215:az1)`, each followed by its hints. */

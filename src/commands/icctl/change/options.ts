@@ -41,7 +41,7 @@ export function planSourceOption(): Option {
 
 /** Like `addWriteOptions`, for a command that needs the servers even for a dry run. */
 export function addLiveWriteOptions(command: Command): Command {
-  addConfirmOptions(command).option("-v, --verbose", "Show all rows, effects and findings of a large change");
+  addConfirmOptions(command).option("-v, --verbose", "Show the changed rows, and all effects and findings");
   return addPlanOptions(command.optionsGroup("Plan options:"));
 }
 

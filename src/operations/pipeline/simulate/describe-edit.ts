@@ -12,10 +12,23 @@ import type { SimulatedEdit } from "./simulate-edit.ts";
  * Describes an edit in canonical order, so the same edit of the same rows always has the same description.
  * References are shown as row names. Call this function before the simulated database changes again.
  */
-export function describeEdit(
+export function describeEdit(database: DatabaseName, edit: SimulatedEdit): RowDescription[] {
+  return describeChanges(database, edit).map(({ row }) => row);
+}
+
+type RowChange = Pick<Change, "table" | "uuid" | "old" | "new">;
+
+/** A changed row and its description. */
+export interface DescribedChange {
+  readonly change: RowChange;
+  readonly row: RowDescription;
+}
+
+/** Like `describeEdit`, but also returns the change that each description belongs to. */
+export function describeChanges(
   database: DatabaseName,
-  { changes, rows, description }: SimulatedEdit,
-): RowDescription[] {
+  { changes, rows, description }: Omit<SimulatedEdit, "changes"> & { readonly changes: readonly RowChange[] },
+): DescribedChange[] {
   const schema = parseConstantSchema(description ?? SCHEMAS[database]);
   const deleted = new Map(changes.flatMap(({ uuid, old, new: row }) => (row === null ? [[uuid, old]] : [])));
 
@@ -61,7 +74,7 @@ export function describeEdit(
     return [[column.name, { added: subtract(now, new Set(old)), removed: subtract(old, new Set(now)) }]];
   };
 
-  const describeColumns = ({ table, old, new: row }: Change): [string, ColumnChange][] =>
+  const describeColumns = ({ table, old, new: row }: RowChange): [string, ColumnChange][] =>
     [...(schema.tables.get(table)?.columns.values() ?? [])].flatMap((column): [string, ColumnChange][] => {
       const get = (source: AnyRow | null) => source?.[column.name] ?? null;
       if (old !== null && row !== null) return describeUpdate(column, get(old), get(row));
@@ -81,10 +94,9 @@ export function describeEdit(
         name: getRowName(change.old ?? change.new ?? {}),
         columns: Object.fromEntries(describeColumns(change)),
       };
-      return { row, signature: getRowSignature(row) };
+      return { change, row, signature: getRowSignature(row) };
     })
-    .sort((a, b) => (a.signature < b.signature ? -1 : 1))
-    .map(({ row }) => row);
+    .sort((a, b) => (a.signature < b.signature ? -1 : 1));
 }
 
 /** Identifies a row change. The UUID is omitted, because an earlier step of the plan may create the row. */

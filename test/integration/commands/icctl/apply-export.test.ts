@@ -72,7 +72,7 @@ test("apply creates a manifest's resources, detects drift and prunes removed ent
   const stderr =
     "warning: transit switch ts2 and 2 ports are no longer in the manifest\n    hint: use --prune to delete them\n";
   expect(await runOvnIc(sandbox, "apply", older, "--dry-run", "--prune")).toMatchObject({
-    stdout: expect.stringContaining("- Transit_Switch ts2"),
+    stdout: expect.stringContaining("- transit switch ts2"),
     status: 2,
   });
   expect(await runOvnIc(sandbox, "apply", older, "--yes")).toEqual({
@@ -83,7 +83,7 @@ test("apply creates a manifest's resources, detects drift and prunes removed ent
   expect((await runOvnIc(sandbox, "apply", "--plan=plan.json")).stderr).toContain("argument 'MANIFEST'");
   await nbctl("az2", "lrp-del", "lrp-lr1-ts2");
   expect(await check()).toMatchObject({
-    stdout: expect.stringContaining("+ Logical_Router_Port lrp-lr1-ts2"),
+    stdout: expect.stringContaining("+ port lrp-lr1-ts2"),
     status: 2,
   });
   writeFileSync(file, "version: 1\n");

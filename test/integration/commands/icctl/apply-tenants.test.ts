@@ -59,7 +59,7 @@ test("pruning removes a tenant and its filter only after --adopt, and changes no
   });
   expect(await apply(tenant, "--adopt", "--yes")).toMatchObject({
     status: 0,
-    stdout: expect.stringContaining('adopted by manifest "t1"'),
+    stdout: expect.stringContaining("owner (none) → t1"),
     stderr: "",
   });
   expect(await exportAll()).toEqual(before);

@@ -169,7 +169,7 @@ test("attach accepts a unique Neutron name, avoids the prefix lrp- and warns abo
   const { status, stdout, stderr } = await runOvnIc(sandbox, "attach", "web", "ts1", "--dry-run");
   expect(status).toBe(2);
   expect(stdout).toContain("ic-neutron-1-ts1");
-  expect(stdout).toContain("~ Logical_Router neutron-1 (web)\n");
+  expect(stdout).toContain(" of neutron-1 (web) on ts1: ");
   expect(stderr).toMatch(/^warning: az1: router neutron-1 \(web\) is managed by Neutron/);
   await nbctl(`create Logical_Router name=neutron-2 ${name}`);
   expect(await planAttach(sandbox, "web")).toEqual(refusal("use one of neutron-1, neutron-2"));

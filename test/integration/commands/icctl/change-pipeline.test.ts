@@ -33,8 +33,7 @@ test("a plan shows the endpoint, old and new values, totals and impact, and is t
   const { sandbox, run } = await startDeployment();
   const plan = [
     `az1 OVN_Northbound (${sandbox.azs.get("az1")?.nb})`,
-    "  ~ Logical_Router_Port lr1-ts1",
-    "      options:ic-route-filter-learn: (none) → 192.168.0.0/16",
+    "  ~ port lr1-ts1 of lr1 on ts1: ic-route-filter-learn (none) → 192.168.0.0/16",
     "",
     "Plan: 0 to add, 1 to change, 0 to delete.",
     "Impact:",

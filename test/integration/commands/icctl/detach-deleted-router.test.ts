@@ -81,8 +81,8 @@ test("selects a port with any name while the zone still has its copy of the dele
   const sandbox = await startTwoSyncedZones();
   await sandbox.run("ovn-ic-nbctl", ["ts-del", "ts1"]);
   const { stdout } = await runOvnIc(sandbox, "detach", "az2/lr1", "ts1", "--dry-run");
-  expect(stdout).toContain("- Logical_Router_Port lr1-ts1");
-  expect(stdout).toContain("- Logical_Switch_Port ts1-az2");
+  expect(stdout).toContain("- port lr1-ts1 of lr1 on ts1");
+  expect(stdout).toContain("switch port ts1-az2");
 });
 
 test("selects a port that is still connected to the zone's copy of a deleted transit router", async () => {
@@ -95,7 +95,7 @@ test("selects a port that is still connected to the zone's copy of a deleted tra
   await sandbox.run("ovn-nbctl", [`--db=${sandbox.azs.get("az2")?.nb}`, ...commands.join(" -- ").split(" ")]);
   const plan = async (...args: string[]) =>
     (await runOvnIc(sandbox, "detach", "az2/lr1", ...args, "--dry-run")).stdout;
-  expect(await plan("tr1")).toContain("- Logical_Router_Port uplink");
+  expect(await plan("tr1")).toContain("- port uplink of lr1");
   expect(await plan("tr1", "--router-port=lr1-ts1")).toBe("No changes.\n");
   expect(await plan("tr2", "--router-port=uplink")).toBe("No changes.\n");
 });
@@ -125,7 +125,7 @@ test.for([
     }
     await succeed(`detach az2/${name} tr1 --router-port=${name === "vpc" ? "own2" : "trp2"} --yes`);
     expect(await listPorts()).toEqual(["trp1", "trp3"]);
-    const { stdout } = await succeed(`detach az2/${name} tr1 --yes`);
+    const { stdout } = await succeed(`detach az2/${name} tr1 --yes -v`);
     expect(stdout.match(/- Logical_\w+_Port own[13]/g)).toHaveLength(2);
     expect(await listPorts()).toEqual([]);
   },

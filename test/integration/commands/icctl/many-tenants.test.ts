@@ -42,7 +42,7 @@ describe("healthy tenants", { timeout: TIMEOUT_MS }, () => {
     ["topology", /^\.\.\. and 33 more \(use -v/m, /^ts-t\d+$/gm, TENANTS],
     [
       "gateway drain az1-gw1 --dry-run",
-      /^ {2}~ \d+ more Gateway_Chassis rows$/m,
+      /^ {2}~ \d+ more ports$/m,
       /^ {2}~ Gateway_Chassis /gm,
       TENANTS,
     ],

@@ -99,7 +99,7 @@ test("apply --zone keeps a switch on which a peer has reserved an address but no
   writeFileSync(file, JSON.stringify({ version: 1 }));
   const prune = (zone: string) => runIn(zone, `apply ${file} --prune --dry-run --zone ${zone}`);
   expect(await prune("az1")).toMatchObject({ status: 0 });
-  expect(await prune("az2")).toMatchObject({ stdout: expect.stringContaining("- Transit_Switch ts2") });
+  expect(await prune("az2")).toMatchObject({ stdout: expect.stringContaining("- transit switch ts2") });
 });
 
 test("a waived zone that responds is validated, and a waiver covers only its finding", async () => {

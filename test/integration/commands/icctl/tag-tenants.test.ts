@@ -372,7 +372,7 @@ test("export writes the learned tags, and apply and attach plan to change them",
   const { stdout } = await icctl("export", "--json");
   expect(stdout).toContain(`"${RULES}": "allow:t3"`);
   const changed = writeFile("changed.json", stdout.replace("allow:t3", "allow:t3,later"));
-  const plan = { status: 2, stdout: expect.stringContaining(`options:${RULES}: allow:t3 → allow:t3,later`) };
+  const plan = { status: 2, stdout: expect.stringContaining(`${RULES} allow:t3 → allow:t3,later`) };
   expect(await icctl("apply", changed, "--dry-run")).toMatchObject(plan);
   expect(await icctl("attach", "az1/vpc-t3", "shared", "--learn-tags=t3,later", "--dry-run")).toMatchObject(
     plan,

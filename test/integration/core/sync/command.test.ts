@@ -51,7 +51,7 @@ describe("ovn-ic sync", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     const plan = await runSyncCommand(sandbox, "--dry-run");
     expect(plan).toMatchObject({ status: 2, stderr: "" });
     expect(plan.stdout).toContain(
-      `OVN_IC_Southbound (${sandbox.env["OVN_IC_SB_DB"]})\n  + Availability_Zone az1\n      (availability-zone: NB_Global.name is az1)\n`,
+      `OVN_IC_Southbound (${sandbox.env["OVN_IC_SB_DB"]})\n  + Availability_Zone az1 (availability-zone: NB_Global.name is az1)\n`,
     );
     const json = await runSyncCommand(sandbox, "--dry-run", "--json");
     expect(parseJsonOutput(json.stdout)).toMatchObject({

@@ -374,6 +374,6 @@ test("attach links an unattached switch to a transit router on the gateway with 
     "--address=10.60.0.1/24",
     "--dry-run",
   );
-  expect(stdout, stderr).toContain("Transit_Router_Port");
+  expect(stdout, stderr).toMatch(/^ {2}\+ port \S+ on tr1: /m);
   expect(stdout).not.toContain("busy");
 });
