@@ -40,12 +40,7 @@ describe("healthy tenants", { timeout: TIMEOUT_MS }, () => {
   test.each([
     ["route list", /^\.\.\. and 126 more instances \(use -v/m, /^10\./gm, 4 * TENANTS],
     ["topology", /^\.\.\. and 33 more \(use -v/m, /^ts-t\d+$/gm, TENANTS],
-    [
-      "gateway drain az1-gw1 --dry-run",
-      /^ {2}~ \d+ more ports$/m,
-      /^ {2}~ Gateway_Chassis /gm,
-      TENANTS,
-    ],
+    ["gateway drain az1-gw1 --dry-run", /^ {2}~ \d+ more ports$/m, /^ {2}~ Gateway_Chassis /gm, TENANTS],
   ])("%s counts the omitted items, and lists them with -v", async (command, count, item, total) => {
     expect((await runShort(command)).text).toMatch(count);
     expect(countMatches((await run(`${command} -v`)).text, item)).toBe(total);
