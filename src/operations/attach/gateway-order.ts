@@ -14,7 +14,7 @@ import { arePartners, isMeantToReach, servesHub } from "#deployment/domains/tena
 import type { Tenant } from "#deployment/domains/tenants";
 import { findTenant } from "#deployment/domains/tenants";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import type { ChangeSession } from "../pipeline/index.ts";
+import type { PlanningSession } from "../pipeline/index.ts";
 import { SimulatedDeployment } from "../pipeline/simulate/simulated-deployment.ts";
 import { listLocalRouterPorts } from "./local-ports.ts";
 
@@ -50,7 +50,7 @@ interface LocalPort {
  * @throws PreconditionError if an edit cannot be applied
  */
 export async function copyGatewayOrders<P extends UnassignedPort>(
-  session: ChangeSession,
+  session: PlanningSession,
   ports: readonly P[],
   edits: readonly DatabaseEdit[],
 ): Promise<Map<P, GatewayPriority[]>> {

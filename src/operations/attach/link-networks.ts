@@ -4,7 +4,7 @@ import { PreconditionError } from "#core/model/tables/database-edit";
 import { formatPrefix, parsePrefix } from "#core/net/prefix";
 import type { TransitSwitch } from "#core/schema/ic-nb";
 import { AddressPool } from "../ipam/address-pool.ts";
-import type { ChangeSession } from "../pipeline/index.ts";
+import type { PlanningSession } from "../pipeline/index.ts";
 
 /** The upper 24 bits of 169.254.0.0. A candidate is identified by its third byte. */
 const FIRST_NETWORK = 0xa9fe00;
@@ -25,7 +25,7 @@ export class LinkNetworks {
    *
    * @param switches the transit switches, as they are after the change
    */
-  constructor(session: ChangeSession, switches: Iterable<TransitSwitch>) {
+  constructor(session: PlanningSession, switches: Iterable<TransitSwitch>) {
     // Unlike the session's state, the replicas also have the routers outside the interconnection.
     const { ic, loadedZones } = session.live.replicas.deployment();
     for (const { view } of loadedZones.values())
@@ -66,7 +66,7 @@ export class LinkNetworks {
 }
 
 /** Reads the whole interconnection and the router ports of all zones, and counts their networks. */
-export async function readLinkNetworks(session: ChangeSession): Promise<LinkNetworks> {
+export async function readLinkNetworks(session: PlanningSession): Promise<LinkNetworks> {
   const deployment = session.deployment();
   for (const zone of deployment.loadedZones.keys())
     session.live.addTables(deployment.getConfigIndex(zone), ["Logical_Router_Port"]);

@@ -6,7 +6,7 @@ import { PERMISSION_ERROR } from "#core/model/rbac/index";
 import { PreconditionError } from "#core/model/tables/database-edit";
 import type { Problem } from "#core/util/problem";
 import { suggestArgv } from "#core/util/suggested-commands";
-import type { ChangeSession } from "../pipeline/index.ts";
+import type { ChangeSession, PlanningSession } from "../pipeline/index.ts";
 
 /** An update that matches no row. The server checks the permission for the table before it looks for rows. */
 const PROBE = {
@@ -38,7 +38,7 @@ export async function isReservationDenied({ icNb, timeout, storedState }: Change
  * would choose the same free address.
  */
 export function describeDeniedReservations(
-  { icNb }: ChangeSession,
+  { icNb }: PlanningSession,
   planned: Transaction<Schemas["icNb"]>,
   isExplicit: (transitSwitch: string, address: string) => boolean,
 ): Problem[] {

@@ -19,7 +19,7 @@ import { getDefaultPortNames } from "../attach/port-names.ts";
 import { getReservationOwner } from "../attach/reservation-edit.ts";
 import { AddressPool } from "../ipam/address-pool.ts";
 import { describeDeniedReservations } from "../ipam/denied-reservations.ts";
-import type { ChangeSession } from "../pipeline/index.ts";
+import type { PlanningSession } from "../pipeline/index.ts";
 import { listObsoleteIcObjects } from "./apply-ic.ts";
 import type { DesiredAttachment, ZoneRequest } from "./apply-zone.ts";
 import { listDesiredAttachments, listObsoleteAttachments, locateAttachment } from "./apply-zone.ts";
@@ -53,7 +53,7 @@ interface RouterAddresses {
  * @throws PreconditionError if a subnet has no free address, or if an allocated address cannot be reserved
  */
 export function allocateAddresses(
-  session: ChangeSession,
+  session: PlanningSession,
   edit: DatabaseEdit<"icNb">,
   manifests: readonly Manifest[],
   requests: readonly ZoneRequest[],
@@ -119,7 +119,7 @@ export function allocateAddresses(
 /** Chooses addresses that differ from those of all existing, declared and previously allocated ports. */
 class AddressAllocator {
   readonly allocations: RouterAddresses[] = [];
-  readonly #session: ChangeSession;
+  readonly #session: PlanningSession;
   readonly #planned: IcNbTransaction;
   readonly #pools = new Map<string, AddressPool>();
   readonly #renumbered = new Map<DesiredAttachment, string[]>();
@@ -128,7 +128,7 @@ class AddressAllocator {
   readonly #byRouter: Map<string, RouterAddresses[]>;
   #links: LinkNetworks | undefined;
 
-  constructor(session: ChangeSession, planned: IcNbTransaction, manifests: readonly Manifest[]) {
+  constructor(session: PlanningSession, planned: IcNbTransaction, manifests: readonly Manifest[]) {
     this.#session = session;
     this.#planned = planned;
     // This includes the zones that apply their part later.
@@ -238,7 +238,7 @@ function listLocalAddresses(view: ZoneView, transitSwitch: string): string[] {
 }
 
 /** Lists the addresses that a zone's ports do not have yet. */
-function listNewAddresses(session: ChangeSession, { zone, attachments }: ZoneRequest): RouterAddresses[] {
+function listNewAddresses(session: PlanningSession, { zone, attachments }: ZoneRequest): RouterAddresses[] {
   const view = session.deployment().loadedZones.get(zone)?.view;
   return attachments.map((attachment) => {
     const { router, transitSwitch, spec } = attachment;
@@ -270,7 +270,7 @@ function omitTakenAddresses(
 }
 
 /** Lists the addresses of the ports that are pruned, and the addresses that a manifest replaces. */
-function listReleasedAddresses(session: ChangeSession, request: ZoneRequest): RouterAddresses[] {
+function listReleasedAddresses(session: PlanningSession, request: ZoneRequest): RouterAddresses[] {
   const { zone, attachments, prune } = request;
   const view = session.deployment().loadedZones.get(zone)?.view;
   if (view === undefined) return [];

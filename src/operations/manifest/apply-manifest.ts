@@ -16,8 +16,9 @@ import type {
   ChangeScope,
   ChangeSession,
   Detachment,
+  PlanningSession,
 } from "../pipeline/index.ts";
-import { applyChange, CHANGE_OPTIONS, listZoneScopes, SESSION } from "../pipeline/index.ts";
+import { applyChange, assumeEdits, CHANGE_OPTIONS, listZoneScopes, SESSION } from "../pipeline/index.ts";
 import { findSharedGroupErrors, findUnownedObjects, planAdoption, selectOwnedClaims } from "./adoption.ts";
 import { allocateAddresses } from "./allocate-addresses.ts";
 import { planIcApply, planIcPrune } from "./apply-ic.ts";
@@ -45,6 +46,8 @@ import {
 import { listOwners } from "./ownership.ts";
 import { addPortDefaults } from "./port-defaults.ts";
 import { requireKnownReferences, requireSharedTransits } from "./references.ts";
+import { describeRenames, planRenames, requireCompletedRenames, requireDistinctOldNames } from "./rename.ts";
+import { requireDeclaredRenames, suggestRename } from "./rename-hints.ts";
 import { listSavedGroups } from "./saved-gateways.ts";
 import { findStrandedAddresses } from "./stranded-addresses.ts";
 import { findAttachmentErrors, findDrainWarnings, findIcErrors } from "./validate.ts";
@@ -95,6 +98,7 @@ export interface ApplyManifestResult extends ChangeResult {
  * @throws ProblemError if the manifest names an unknown zone, router or transit switch, or a zone cannot be read
  * @throws ProblemError if a manifest violates `json-schema/interconnection.json`, or has an undefined value
  * @throws ProblemError if two manifests have the same name or claim the same port
+ * @throws ProblemError if a manifest with `renamed_from` does not list every object of that name
  * @throws ProblemError with `delete`, if a manifest lists none of the ports that its name owns
  * @example await applyManifest(session, { version: 1, transit_switches: { ts1: {} } });
  */
@@ -110,12 +114,19 @@ export async function applyManifest(
     .map((content, i) => parseManifest(content, () => `invalid manifest ${i + 1}`));
   try {
     requireDistinctNames(manifests);
+    requireDistinctOldNames(manifests);
     let drift: readonly Drift[] = [];
     const build = async () => {
       const isDenied = await isReservationDenied(session);
       await addManifestRows(session, manifests);
       if (options.delete) return buildDeletion(session, manifests, options, isDenied);
-      const request = await buildRequest(session, manifests, options, isDenied);
+      const request = await buildRenamedRequest(session, manifests, options, isDenied).catch(
+        async (error) => {
+          throw await suggestRename(error, manifests, (others) =>
+            canApply(session, others, options, isDenied),
+          );
+        },
+      );
       ({ drift } = request);
       return request;
     };
@@ -144,6 +155,9 @@ async function addManifestRows(session: ChangeSession, manifests: readonly Manif
     session.live.addTables(deployment.getConfigIndex(zone), GATEWAY_LOAD_TABLES);
   await session.refresh();
   const [names, routers]: [string[][], string[][]] = [[], []];
+  const owners = new Set(
+    manifests.flatMap((manifest) => [getManifestName(manifest), manifest.renamed_from ?? []].flat()),
+  );
   for (const { name: zone, view } of deployment.loadedZones.values()) {
     const specs = new Map(
       manifests.map((manifest) => [getManifestName(manifest), manifest.zones?.[zone] ?? {}]),
@@ -158,7 +172,7 @@ async function addManifestRows(session: ChangeSession, manifests: readonly Manif
     const listKeys = (section: "routers" | "ha_chassis_groups") =>
       [...specs.values()].flatMap((spec) => Object.keys(spec[section] ?? {}));
     const owned = [...view.nb.HA_Chassis_Group].filter((row) =>
-      listOwners("HA_Chassis_Group", row).some((owner) => specs.has(owner)),
+      listOwners("HA_Chassis_Group", row).some((owner) => owners.has(owner)),
     );
     const groups = [...listKeys("ha_chassis_groups"), ...owned.map(({ name }) => name)];
     names.push(used, groups, listSavedGroups(view));
@@ -171,8 +185,47 @@ async function addManifestRows(session: ChangeSession, manifests: readonly Manif
   await session.refresh({ names: names.flat(), routers: [...routers.flat(), ...assertedRouters] });
 }
 
-async function buildRequest(
+/** Plans the renames, and then the rest of the manifests on the renamed rows. */
+async function buildRenamedRequest(
+  session: PlanningSession,
+  manifests: readonly Manifest[],
+  options: ApplyManifestOptions,
+  isDenied: boolean,
+): Promise<ChangeRequest & Pick<ApplyManifestResult, "drift">> {
+  const current = session.deployment();
+  const { renames, edits, errors, warnings } = planRenames(current, manifests, options.zones);
+  const renamed = await assumeEdits(session, edits);
+  const notices = describeRenames(current, renamed.deployment(), renames);
+  if (options.reportOtherOwners) requireDeclaredRenames(renamed.deployment(), manifests);
+  const request = await buildRequest(renamed, manifests, options, isDenied);
+  return {
+    ...request,
+    renames: edits,
+    edits: [...edits, ...request.edits],
+    errors: [...errors, ...(request.errors ?? [])],
+    warnings: [...(request.warnings ?? []), ...notices, ...warnings],
+  };
+}
+
+/**
+ * Checks whether the manifests have no error that only `force` overrides. Their effect on traffic is not validated.
+ *
+ * @throws ProblemError if no plan can be made
+ */
+async function canApply(
   session: ChangeSession,
+  manifests: readonly Manifest[],
+  options: ApplyManifestOptions,
+  isDenied: boolean,
+): Promise<boolean> {
+  await addManifestRows(session, manifests);
+  const { edits, errors = [] } = await buildRenamedRequest(session, manifests, options, isDenied);
+  await assumeEdits(session, edits);
+  return errors.every(({ waiver }) => waiver !== undefined);
+}
+
+async function buildRequest(
+  session: PlanningSession,
   shared: readonly Manifest[],
   options: ApplyManifestOptions,
   isDenied: boolean,
@@ -284,6 +337,7 @@ async function buildDeletion(
   // An empty manifest names no zone, so it would skip an unreadable one and leave the tenant attached there.
   const parts = zones ? manifests.map((manifest) => omitOtherZones(manifest, zones)) : manifests;
   requireReadableZones(session, parts, zones);
+  requireCompletedRenames(session.deployment(), manifests);
   const warnings = checkDeletedManifests(session.deployment(), manifests);
   const empty = manifests.map(toEmptyManifest);
   const request = await buildRequest(
@@ -329,7 +383,7 @@ function listScopes(manifest: Manifest, prune: boolean): ChangeScope[] {
 }
 
 function requireReadableZones(
-  session: ChangeSession,
+  session: PlanningSession,
   manifests: readonly Manifest[],
   selected: readonly string[] = [],
 ): void {
@@ -340,7 +394,7 @@ function requireReadableZones(
 }
 
 /** @throws ProblemError if the zone is unknown, or if its NB or SB cannot be read */
-function requireReadableZone(session: ChangeSession, zone: string): void {
+function requireReadableZone(session: PlanningSession, zone: string): void {
   const names = [...session.deployment().zones.keys()];
   const isKnown = names.includes(zone) || session.deployment().dumps.zones.some(({ name }) => name === zone);
   if (!isKnown && findClosestMatch(zone, names) !== undefined)

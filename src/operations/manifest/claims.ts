@@ -11,7 +11,7 @@ import type { ZoneRequest } from "./apply-zone.ts";
 import { locateAttachment } from "./apply-zone.ts";
 import { findExistingPort, findRouter, listAttachedPorts, listGroupPriorities } from "./existing-ports.ts";
 import type { ManifestLocation } from "./location.ts";
-import { ManifestError } from "./location.ts";
+import { ForeignObjectError, ManifestError } from "./location.ts";
 import type { ChassisPriorities, Manifest } from "./manifest.ts";
 import { getManifestName } from "./manifest.ts";
 import type { DeclaredKeys, ManifestObject } from "./ownership.ts";
@@ -114,21 +114,19 @@ function requireOwnPort(
   const owner = getCreator(table, port) ?? manifest;
   if (owner === manifest) return;
   const program = zone === null ? "ovn-ic-nbctl" : "ovn-nbctl";
-  throw new ManifestError(
+  throw new ForeignObjectError(
     location,
+    owner,
     `manifest "${manifest}" claims port ${port.name}${zone === null ? "" : ` in zone ${zone}`}, which belongs to manifest "${owner}"`,
-    {
-      code: "failed-precondition",
-      hints: [
-        `remove the port from manifest "${manifest}"`,
-        {
-          text: `to transfer it instead, remove it from "${owner}", and run this command`,
-          argv: [program, "remove", table, port.name, getRecordColumn(table), CREATOR_KEY.name],
-          zone,
-        },
-        { parts: ["to complete the transfer, apply with ", { option: "adopt" }] },
-      ],
-    },
+    [
+      `remove the port from manifest "${manifest}"`,
+      {
+        text: `to transfer it instead, remove it from "${owner}", and run this command`,
+        argv: [program, "remove", table, port.name, getRecordColumn(table), CREATOR_KEY.name],
+        zone,
+      },
+      { parts: ["to complete the transfer, apply with ", { option: "adopt" }] },
+    ],
   );
 }
 

@@ -1,7 +1,7 @@
 /** Relates errors to the entries of manifests, so that the caller can name the file and line. */
 import type { Refusal } from "#analysis/doctor/index";
 import { ConflictError, PreconditionError } from "#core/model/tables/database-edit";
-import type { ProblemErrorOptions } from "#core/util/problem";
+import type { Hint, ProblemErrorOptions } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
 
 /** The name of a manifest, followed by the keys that lead to one of its entries. */
@@ -16,6 +16,17 @@ export class ManifestError extends PreconditionError {
   constructor(location: ManifestLocation, message: string, options: ProblemErrorOptions) {
     super(message, options);
     this.location = location;
+  }
+}
+
+/** Thrown if a manifest lists an object of another owner, which may be its own previous name. */
+export class ForeignObjectError extends ManifestError {
+  /** The owner of the object. */
+  readonly holder: string;
+
+  constructor(location: ManifestLocation, holder: string, message: string, hints: readonly Hint[]) {
+    super(location, message, { code: "failed-precondition", hints });
+    this.holder = holder;
   }
 }
 

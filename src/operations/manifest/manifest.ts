@@ -91,6 +91,8 @@ export interface Manifest {
   readonly version: 1;
   /** Identifies the manifest as the owner of rows and keys. */
   readonly name?: string;
+  /** The previous `name`, whose objects, keys and assertions move to this manifest. Default: none. */
+  readonly renamed_from?: string;
   /** The manifests of other repositories, which are not reported as missing. A final `*` matches any text. Default: none. */
   readonly ignore_owners?: readonly string[];
   /** Accepts refusals of a change to this manifest's objects. Default: none. */
@@ -104,6 +106,15 @@ export interface Manifest {
 /** Returns the name that identifies a manifest as the owner of rows and keys. */
 export function getManifestName({ name = DEFAULT_MANIFEST_NAME }: Manifest): string {
   return name;
+}
+
+/** Checks whether `ignore_owners` of any of the manifests matches an owner. */
+export function isIgnoredOwner(manifests: readonly Manifest[], owner: string): boolean {
+  return manifests.some(({ ignore_owners = [] }) =>
+    ignore_owners.some((pattern) =>
+      pattern.endsWith("*") ? owner.startsWith(pattern.slice(0, -1)) : owner === pattern,
+    ),
+  );
 }
 
 /** Lists the transit switches to which a manifest attaches routers. */

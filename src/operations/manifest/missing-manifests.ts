@@ -6,35 +6,47 @@ import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { Verification } from "../pipeline/index.ts";
 import type { Drift } from "./drift.ts";
 import type { Manifest } from "./manifest.ts";
-import { getManifestName } from "./manifest.ts";
+import { getManifestName, isIgnoredOwner } from "./manifest.ts";
+import { listOwnedObjects, selectLiveTransits } from "./owned-objects.ts";
 import { listAllOwners } from "./tenant-rows.ts";
 
-/**
- * Reports the manifests that own rows or keys, but are neither in `manifests` nor matched by `ignore_owners`.
- * Their objects are never pruned, because their files can be in another repository.
- */
-export function findMissingManifests(deployment: DeploymentState, manifests: readonly Manifest[]): Drift[] {
-  const names = new Set(manifests.map(getManifestName));
-  const patterns = manifests.flatMap(({ ignore_owners = [] }) => ignore_owners);
-  const isIgnored = (owner: string) =>
-    patterns.some((pattern) =>
-      pattern.endsWith("*") ? owner.startsWith(pattern.slice(0, -1)) : owner === pattern,
-    );
+/** Lists the owners of rows or keys that are neither a name nor a previous name of `manifests`, nor in `ignore_owners`. */
+export function listMissingOwners(deployment: DeploymentState, manifests: readonly Manifest[]): string[] {
+  const names = new Set(manifests.flatMap((manifest) => [getManifestName(manifest), manifest.renamed_from]));
   return [...listAllOwners(deployment)]
-    .filter((owner) => !names.has(owner) && !isIgnored(owner))
-    .sort(compareNatural)
-    .map((name) => ({
-      kind: "missing-manifest",
-      manifest: name,
-      port: "",
-      zone: null,
-      isLeading: true,
-      text: `manifest "${name}" owns objects or settings, but has no file here; this plan does not remove them`,
-      hints: [
-        `to remove them, apply the directory with a file that has only ${JSON.stringify({ version: 1, name })}, and delete that file afterwards`,
-        "if the file is in another repository, add the name to ignore_owners in a manifest here",
-      ],
-    }));
+    .filter((owner) => !names.has(owner) && !isIgnoredOwner(manifests, owner))
+    .sort(compareNatural);
+}
+
+/** Reports the missing owners. Their objects are never pruned, because their files can be in another repository. */
+export function findMissingManifests(deployment: DeploymentState, manifests: readonly Manifest[]): Drift[] {
+  return listMissingOwners(deployment, manifests).map((name) => ({
+    kind: "missing-manifest",
+    manifest: name,
+    port: "",
+    zone: null,
+    isLeading: true,
+    text: `manifest "${name}" owns objects or settings, but has no file here; this plan does not remove them`,
+    hints: [
+      ...listOwnerHints(deployment, name),
+      "if the file is in another repository, add the name to ignore_owners in a manifest here",
+    ],
+  }));
+}
+
+/** The file may have been renamed or deleted by mistake, so no hint deletes a transit that has ports. */
+function listOwnerHints(deployment: DeploymentState, name: string): string[] {
+  const objects = listOwnedObjects(deployment, name);
+  const live = selectLiveTransits(deployment, objects).sort(compareNatural);
+  if (live.length > 0)
+    return [
+      `restore its file, because ${formatNameList(live)} still ${live.length === 1 ? "has" : "have"} ports; see "Deleting a manifest" in ovn-icctl-apply(8)`,
+    ];
+  return [
+    `to remove them, apply the directory with a file that has only ${JSON.stringify({ version: 1, name })}, and delete that file afterwards`,
+    // The rename of a manifest that owns objects causes an error, which has its own hint.
+    ...(objects.length === 0 ? [`if the manifest has a new name, set "renamed_from: ${name}" in it`] : []),
+  ];
 }
 
 /**

@@ -4,7 +4,7 @@ import { formatCountedNoun } from "#core/util/counted-noun";
 import type { Problem } from "#core/util/problem";
 import { summarizeNames } from "#core/util/summarize-names";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import type { ChangeSession } from "../pipeline/index.ts";
+import type { PlanningSession } from "../pipeline/index.ts";
 import { REPLACE_MANIFEST_PREFIX } from "../pipeline/index.ts";
 import { listObsoleteIcObjects, TRANSIT_KINDS } from "./apply-ic.ts";
 import type { ZoneRequest } from "./apply-zone.ts";
@@ -33,7 +33,7 @@ export function summarizeObjects(objects: readonly ManifestObject[]): { count: n
 
 /** Lists the objects that belong to the manifests but are no longer listed in them. Only `--prune` deletes them. */
 export function listObsoleteObjects(
-  session: ChangeSession,
+  session: PlanningSession,
   manifests: readonly Manifest[],
   requests: readonly ZoneRequest[],
 ): ManifestObject[] {

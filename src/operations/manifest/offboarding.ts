@@ -14,6 +14,7 @@ import { ManifestError } from "./location.ts";
 import type { Manifest } from "./manifest.ts";
 import { getManifestName, listsObjects } from "./manifest.ts";
 import { summarizeObjects } from "./obsolete-objects.ts";
+import { selectLiveTransits } from "./owned-objects.ts";
 import type { ManifestObject } from "./ownership.ts";
 import { getCreator } from "./ownership.ts";
 import { listAllOwners } from "./tenant-rows.ts";
@@ -62,7 +63,7 @@ export function checkDeletedManifests(
           : {
               parts: ["to take ownership of the ports, first apply the manifest with ", { option: "adopt" }],
             },
-        ...(owned.length === 0
+        ...(owned.length === 0 || selectLiveTransits(deployment, owned).length > 0
           ? []
           : [`to delete everything that "${name}" owns, pass a manifest with only version and name`]),
       ],

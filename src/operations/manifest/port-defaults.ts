@@ -10,7 +10,7 @@ import type { UnassignedPort } from "../attach/gateway-order.ts";
 import { copyGatewayOrders } from "../attach/gateway-order.ts";
 import { listLocalRouterPorts } from "../attach/local-ports.ts";
 import { getDefaultPortNames } from "../attach/port-names.ts";
-import type { ChangeSession } from "../pipeline/index.ts";
+import type { PlanningSession } from "../pipeline/index.ts";
 import { SimulatedDeployment } from "../pipeline/index.ts";
 import { findEarlierGateways, listsGateways } from "./apply-gateways.ts";
 import type { DesiredAttachment, ZoneRequest } from "./apply-zone.ts";
@@ -34,7 +34,7 @@ type ListEdits = (requests: readonly ZoneRequest[]) => DatabaseEdit[];
  * @throws PreconditionError if an edit cannot be applied
  */
 export async function addPortDefaults(
-  session: ChangeSession,
+  session: PlanningSession,
   requests: readonly ZoneRequest[],
   listEdits: ListEdits,
 ): Promise<ZoneRequest[]> {
@@ -51,7 +51,7 @@ export async function addPortDefaults(
   }));
 }
 
-function inspectZone(session: ChangeSession, request: ZoneRequest) {
+function inspectZone(session: PlanningSession, request: ZoneRequest) {
   const { zone } = request;
   const view = session.deployment().loadedZones.get(zone)?.view;
   if (view === undefined) return { request, listed: [], unassigned: [] };
@@ -87,7 +87,7 @@ function listPorts(view: ZoneView, { zone, attachments }: ZoneRequest): ListedPo
 
 /** Returns the names of the ports whose gateways are no longer listed, and that have none to return to. */
 function listResetPorts(
-  session: ChangeSession,
+  session: PlanningSession,
   view: ZoneView,
   request: ZoneRequest,
   listed: readonly ListedPort[],
@@ -109,7 +109,7 @@ function listResetPorts(
 
 /** Returns the `gateway_mtu` that new ports copy, by transit switch. The other ports count as they will be after the change. */
 async function copyMtus(
-  session: ChangeSession,
+  session: PlanningSession,
   listed: readonly ListedPort[],
   edits: readonly DatabaseEdit[],
 ): Promise<Map<string, string>> {

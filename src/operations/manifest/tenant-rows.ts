@@ -22,15 +22,16 @@ const ZONE_TABLES = [
   "HA_Chassis_Group",
 ] as const;
 
-function listOwnedTables(deployment: DeploymentState) {
+/** Lists the readable tables that can have ownership records, each with its name and its zone. */
+export function listOwnedTables(deployment: DeploymentState) {
   const icTables = [
     "IC_NB_Global",
     ...TRANSIT_KINDS.flatMap(({ table, portTable }) => [table, portTable]),
   ] as const;
   return [
-    ...icTables.map((table) => [table, deployment.ic.icNb[table]] as const),
-    ...[...deployment.loadedZones.values()].flatMap(({ view }) =>
-      ZONE_TABLES.map((table) => [table, view.nb[table]] as const),
+    ...icTables.map((table) => [table, deployment.ic.icNb[table], null] as const),
+    ...[...deployment.loadedZones.values()].flatMap(({ name, view }) =>
+      ZONE_TABLES.map((table) => [table, view.nb[table], name] as const),
     ),
   ];
 }

@@ -4,6 +4,8 @@ export { applyChange, applyUndo } from "./apply-change.ts";
 export { acquireWriterLock } from "./commit/writer-lock.ts";
 export type { ChangeDriver } from "./execute-change.ts";
 export { executeChange } from "./execute-change.ts";
+export type { PlanningSession } from "./plan/assumed-edits.ts";
+export { assumeEdits } from "./plan/assumed-edits.ts";
 export type { ChangeRequest, ChangeScope, Detachment, PlanStep } from "./plan/change.ts";
 export type { PathImpact } from "./plan/path-effects.ts";
 export { planChange } from "./plan/plan-change.ts";

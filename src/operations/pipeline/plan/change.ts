@@ -115,6 +115,11 @@ export interface ChangeRequest {
   /** The transactions, in the order in which they are committed. */
   readonly edits: readonly DatabaseEdit[];
   /**
+   * The first of `edits`, which only rename owners. The names of tenants and findings can depend on an owner, so the
+   * change is compared with the renamed state. Joins are still judged by the previous owners. Default: none.
+   */
+  readonly renames?: readonly DatabaseEdit[];
+  /**
    * Set for the drain or undrain of a gateway. Its edits only change gateway priorities, so a domain is unaffected
    * unless one of its ports moves.
    */

@@ -75,19 +75,18 @@ export function planChange(
 }
 
 async function planInState(
-  unscoped: DeploymentState,
+  original: DeploymentState,
   request: ChangeRequest,
   scope: DomainSelector | null,
   muted: readonly string[],
 ): Promise<ChangePlan> {
   const { edits, errors = [], warnings = [], retiredZones = [], confirmedZones = [] } = request;
+  const { renames = [] } = request;
+  const renaming = renames.length === 0 ? null : new SimulatedDeployment(original);
+  const renameSteps = renaming === null ? [] : await simulateSteps(renaming, renames);
+  const unscoped = renaming?.getState() ?? original;
   const editing = new SimulatedDeployment(unscoped, retiredZones);
-  const steps: PlanStep[] = [];
-  for (const edit of edits) {
-    const simulated = await editing.apply(edit);
-    const rows = describeEdit(edit.database, simulated);
-    if (rows.length > 0) steps.push({ edit, rows, simulated });
-  }
+  const steps = [...renameSteps, ...(await simulateSteps(editing, edits.slice(renames.length)))];
   if (steps.length === 0)
     return {
       steps,
@@ -192,7 +191,11 @@ async function planInState(
   // Moving ports to other gateways changes no link and no filter. It can join domains only if packets that
   // used to be lost now arrive.
   const mayJoin = !isMove || routed.some(({ wasDelivered }) => !wasDelivered);
-  let domainJoins = mayJoin ? findDomainJoins(unchanged.state, after, routed, recovering) : [];
+  // A rename can give two tenants one owner, which must not authorize a join in the same change.
+  const unrenamed =
+    renaming &&
+    (await simulateUnchanged(scope ? restrictToDomains(original, scope) : original, [], current)).state;
+  let domainJoins = mayJoin ? findDomainJoins(unrenamed ?? unchanged.state, after, routed, recovering) : [];
   // If a zone is drained, look for joins as if it were undrained. A drain withdraws the zone's routes, which
   // has two misleading effects. It can hide a join until the undrain, which needs no waiver. It can also look
   // like a filter that separates tenants, so that the undrain itself would count as a join.
@@ -204,7 +207,7 @@ async function planInState(
     drained.length > 0 &&
     (mayHideJoin || domainJoins.length > 0)
   )
-    domainJoins = await findJoinsWithoutDrains([before, after], isAffected, recovering);
+    domainJoins = await findJoinsWithoutDrains([unrenamed ?? before, after], isAffected, recovering);
   const routerLosses = converged
     ? findRouterTrafficErrors([unchanged.state, after], diagnosis.refusedFaults)
     : [];
@@ -255,6 +258,20 @@ async function planInState(
       retiredZones,
     },
   };
+}
+
+/** Applies edits, and returns the steps of those that change a row. */
+async function simulateSteps(
+  simulation: SimulatedDeployment,
+  edits: ChangeRequest["edits"],
+): Promise<PlanStep[]> {
+  const steps: PlanStep[] = [];
+  for (const edit of edits) {
+    const simulated = await simulation.apply(edit);
+    const rows = describeEdit(edit.database, simulated);
+    if (rows.length > 0) steps.push({ edit, rows, simulated });
+  }
+  return steps;
 }
 
 /**
