@@ -154,6 +154,7 @@ export type { ApplyManifestOptions, ApplyManifestResult } from "./manifest/apply
 export { applyManifest } from "./manifest/apply-manifest.ts";
 export type { Drift } from "./manifest/drift.ts";
 export { exportManifest } from "./manifest/export.ts";
+export { exportManifests } from "./manifest/export-manifests.ts";
 export type {
   AttachmentManifest,
   ChassisPriorities,

@@ -14,7 +14,7 @@ export const EXAMPLES: Readonly<Record<string, readonly [string, string]>> = {
   doctor: ["doctor --fail-on warning", "doctor --explain IC0101"],
   "doctor mute": ["doctor mute IC0303", "doctor mute IC0303=ts9 --for 7d"],
   "doctor unmute": ["doctor unmute IC0303", "doctor unmute IC0303=ts9"],
-  export: ["export > interconnect.yaml", "export --from before.snap --json"],
+  export: ["export > interconnect.yaml", "export --out-dir tenants"],
   gateway: ["gateway list", "gateway drain gw1"],
   "gateway list": ["gateway list --zone az1 --fail-on warning", "gateway list --from before.snap --json"],
   "gateway drain": ["gateway drain gw1 --dry-run", "gateway drain gw1 --yes"],

@@ -1,9 +1,15 @@
 import type { Uuid } from "ovsdb-client-ts";
 import { hasGatewayChassis, isReservationKey } from "#core/model/index";
-import { isOwnershipKey } from "#core/model/tables/ownership-keys";
+import {
+  isOwnershipKey,
+  OWNERSHIP_RECORD_PREFIX,
+  parseOwnershipRecord,
+  parseRecordKey,
+} from "#core/model/tables/ownership-keys";
 import { listStoredAssertions } from "#core/model/transit/assertions";
 import { isSharedTransit } from "#core/model/transit/shared-transits";
 import type { TransitSwitch } from "#core/schema/ic-nb";
+import { SHARED_TRANSIT_KEY } from "#core/schema/keys/index";
 import { is, requireArguments } from "#core/util/arguments";
 import { compareNatural } from "#core/util/natural-order";
 import { ProblemError } from "#core/util/problem";
@@ -12,12 +18,12 @@ import { suggestCommand } from "#core/util/suggested-commands";
 import type { DomainSelector } from "#deployment/state/deployment-scope";
 import { DOMAIN_SELECTOR } from "#deployment/state/deployment-scope";
 import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
-import { DEPLOYMENT, UNNAMED_ZONE } from "#deployment/state/deployment-state";
+import { DEPLOYMENT, listPeerZones, UNNAMED_ZONE } from "#deployment/state/deployment-state";
 import { isTransitSettingKey } from "./apply-ic.ts";
 import { listGroupPriorities, listLivePorts, listPriorities } from "./existing-ports.ts";
 import type { ExportedObjects } from "./exported-tenants.ts";
 import { listExportedObjects } from "./exported-tenants.ts";
-import type { AttachmentManifest, ChassisPriorities, Manifest, ZoneManifest } from "./manifest.ts";
+import type { AttachmentManifest, ChassisPriorities, KeyValues, Manifest, ZoneManifest } from "./manifest.ts";
 import { MAP_COLUMNS } from "./manifest.ts";
 import { getUndrainedOptions } from "./ownership.ts";
 import { chooseManifestName, listSharedSwitches, selectTenantRows } from "./tenant-rows.ts";
@@ -109,9 +115,14 @@ function exportRows({ ic, loadedZones }: DeploymentState, isSelected: RowFilter)
   const { Transit_Switch, Transit_Switch_Port, Transit_Router, Transit_Router_Port, IC_NB_Global } = ic.icNb;
   const switches = [...Transit_Switch].filter(isSelected).map((row) => {
     const ports = Transit_Switch_Port.follow(row.ports);
-    const described = ports.map(({ name, type, peer, chassis, addresses, other_config, external_ids }) => {
-      const maps = { other_config: exportMap(other_config), external_ids: exportMap(external_ids) };
-      return [name, omitEmpty({ type, peer, chassis, addresses, ...maps })] as const;
+    const described = ports.map((port) => {
+      const { name, type, peer, chassis, addresses } = port;
+      const maps = exportTransitMaps(port);
+      const columns = omitEmpty({ type, peer, chassis, addresses, ...maps });
+      return [
+        name,
+        { ...columns, ...listClearedColumns(port.external_ids, { type, peer, chassis }) },
+      ] as const;
     });
     const assertions = listStoredAssertions(row.external_ids)
       .toSorted((a, b) => compareNatural(a.manifest, b.manifest))
@@ -120,17 +131,18 @@ function exportRows({ ic, loadedZones }: DeploymentState, isSelected: RowFilter)
   });
   const routers = [...Transit_Router].filter(isSelected).map((row) => {
     const ports = Transit_Router_Port.follow(row.ports);
-    const described = ports.map(
-      ({ name, mac, chassis, networks, other_config }) =>
-        [name, omitEmpty({ mac, chassis, networks, other_config: exportMap(other_config) })] as const,
-    );
+    const described = ports.map(({ name, mac, chassis, networks, other_config: config }) => {
+      const other_config = exportMap(config, listRecordedKeys(config, "other_config"));
+      const columns = omitEmpty({ mac, chassis, networks, other_config });
+      return [name, { ...columns, ...listClearedColumns(config, { chassis }) }] as const;
+    });
     return [row.name, exportTransit(row, described)] as const;
   });
   const readable = [...loadedZones.values()].filter(({ name }) => name !== UNNAMED_ZONE);
   const sections = readable.map((zone) => [zone.name, exportZone(zone, isSelected)] as const);
   const [global] = [...IC_NB_Global].filter(isSelected);
   return omitEmpty({
-    options: exportMap(global?.options ?? new Map()),
+    options: global ? exportOptions(global) : {},
     transit_switches: toSortedRecord(switches),
     transit_routers: toSortedRecord(routers),
     // A tenant's manifest does not depend on the zones in which the tenant has nothing.
@@ -138,13 +150,28 @@ function exportRows({ ic, loadedZones }: DeploymentState, isSelected: RowFilter)
   });
 }
 
-function exportTransit<T>(
-  { other_config, external_ids }: Pick<TransitSwitch, "other_config" | "external_ids">,
-  ports: readonly (readonly [string, T])[],
-) {
-  const maps = { other_config: exportMap(other_config), external_ids: exportMap(external_ids) };
-  const sharing = isSharedTransit({ external_ids }) ? { shared: true } : {};
-  return omitEmpty({ ...sharing, ...maps, ports: toSortedRecord(ports) });
+type TransitMaps = Pick<TransitSwitch, "other_config" | "external_ids">;
+
+function exportTransit<T>(row: TransitMaps, ports: readonly (readonly [string, T])[]) {
+  const shared = isSharedTransit(row);
+  const isListed = shared || listRecordedKeys(row.external_ids, "external_ids").has(SHARED_TRANSIT_KEY.name);
+  return omitEmpty({ ...(isListed && { shared }), ...exportTransitMaps(row), ports: toSortedRecord(ports) });
+}
+
+function exportTransitMaps({ other_config, external_ids }: TransitMaps) {
+  return {
+    other_config: exportMap(other_config, listRecordedKeys(external_ids, "other_config")),
+    external_ids: exportMap(external_ids, listRecordedKeys(external_ids, "external_ids")),
+  };
+}
+
+/** Selects the columns that a manifest has cleared. `apply` would restore them if they were not listed. */
+function listClearedColumns(records: ReadonlyMap<string, string>, columns: Readonly<Record<string, string>>) {
+  return Object.fromEntries(
+    Object.entries(columns).filter(
+      ([column, value]) => value === "" && records.has(OWNERSHIP_RECORD_PREFIX + column),
+    ),
+  );
 }
 
 const IC_OPTION_PATTERN = /^ic-/;
@@ -153,7 +180,7 @@ const IC_OPTION_PATTERN = /^ic-/;
 function exportZone({ view }: LoadedZone, isSelected: RowFilter): ZoneManifest | null {
   const groups = new Map<string, ChassisPriorities>();
   const routers = [...view.nb.Logical_Router].filter(isSelected).flatMap((router) => {
-    const { name, options } = router;
+    const { name } = router;
     const attachments = new Map<string, AttachmentManifest[]>();
     for (const { transitSwitch, routerPort: port, switchPort } of listLivePorts(view, router)) {
       const group = view.nb.HA_Chassis_Group.follow(port.ha_chassis_group);
@@ -167,7 +194,7 @@ function exportZone({ view }: LoadedZone, isSelected: RowFilter): ZoneManifest |
           mac: port.mac,
           gateway_chassis: listPriorities(gateways),
           ha_chassis_group: group?.name ?? "",
-          options: exportMap(port.options),
+          options: exportOptions(port),
         }),
         // Without an explicit empty value, `apply` would give the port the default gateways.
         ...(hasGatewayChassis(port) ? {} : { gateway_chassis: {} }),
@@ -178,14 +205,16 @@ function exportZone({ view }: LoadedZone, isSelected: RowFilter): ZoneManifest |
       return [ts, more.length === 0 ? first : [first, ...more]] as const;
     });
     const exported = omitEmpty({
-      options: exportMap(options, IC_OPTION_PATTERN),
+      options: exportOptions(router, IC_OPTION_PATTERN),
       transit_switches: toSortedRecord(joined),
     });
     return Object.keys(exported).length === 0 ? [] : [[name, exported] as const];
   });
   const zone = { ha_chassis_groups: toSortedRecord([...groups]), routers: toSortedRecord(routers) };
-  if (![...view.nb.NB_Global].some(isSelected)) return routers.length === 0 ? null : omitEmpty(zone);
-  return omitEmpty({ options: exportMap(getUndrainedOptions(view.options), IC_OPTION_PATTERN), ...zone });
+  const [global] = [...view.nb.NB_Global].filter(isSelected);
+  if (global === undefined) return routers.length === 0 ? null : omitEmpty(zone);
+  const undrained = { ...global, options: getUndrainedOptions(global.options) };
+  return omitEmpty({ options: exportOptions(undrained, IC_OPTION_PATTERN), ...zone });
 }
 
 /** Checks whether a key stores a tool's internal state, or a setting that has its own key in a manifest. */
@@ -198,17 +227,58 @@ function isBookkeepingKey(key: string): boolean {
   );
 }
 
-/** Exports the entries that match `keys`, except for bookkeeping keys. */
-function exportMap(map: ReadonlyMap<string, string>, keys = /^/): Record<string, string> {
-  const exported = [...map].filter(([key]) => keys.test(key) && !isBookkeepingKey(key));
-  return toSortedRecord(exported.flatMap(omitEmptyEntries));
+/** Returns the owner of each key of a map column that a manifest has changed or adopted. */
+export function listRecordedKeys(records: ReadonlyMap<string, string>, column: string): Map<string, string> {
+  return new Map(
+    [...records].flatMap(([recordKey, record]) => {
+      const subject = parseRecordKey(recordKey);
+      return subject?.column === column && subject.key !== undefined
+        ? [[subject.key, parseOwnershipRecord(record).owner] as const]
+        : [];
+    }),
+  );
+}
+
+function exportOptions(
+  { options, external_ids }: Readonly<Record<"options" | "external_ids", ReadonlyMap<string, string>>>,
+  keys?: RegExp,
+): KeyValues {
+  return exportMap(options, listRecordedKeys(external_ids, "options"), keys);
+}
+
+/**
+ * Exports the entries that match `keys`, except for bookkeeping keys. A recorded key is always listed, as null if it is
+ * not set, because `apply` would otherwise restore its earlier value.
+ */
+function exportMap(
+  map: ReadonlyMap<string, string>,
+  recorded: ReadonlyMap<string, string>,
+  keys = /^/,
+): KeyValues {
+  const listed = [...new Set([...[...map.keys()].filter((key) => keys.test(key)), ...recorded.keys()])];
+  const entries = listed
+    .filter((key) => !isBookkeepingKey(key))
+    .map((key) => [key, omitEmptyEntries(key, map.get(key))] as const);
+  return toSortedRecord(entries.filter(([key, value]) => value !== null || recorded.has(key)));
 }
 
 /** Omits the empty entries of an `ic-` option, which have no effect in NB but are invalid in a manifest. */
-function omitEmptyEntries([key, value]: [string, string]): [string, string][] {
-  if (!key.startsWith("ic-")) return [[key, value]];
-  const entries = value.split(",").filter((entry) => entry !== "");
-  return entries.length === 0 ? [] : [[key, entries.join()]];
+function omitEmptyEntries(key: string, value: string | undefined): string | null {
+  if (!key.startsWith("ic-")) return value ?? null;
+  return (
+    value
+      ?.split(",")
+      .filter((entry) => entry !== "")
+      .join() || null
+  );
+}
+
+/** Lists the zones that are missing from an export because they could not be read. Peers do not count. */
+export function listUnreadZones(deployment: DeploymentState): string[] {
+  const peers = listPeerZones(deployment);
+  return [...deployment.zones.values()]
+    .filter((zone) => (zone.kind === "unread" || zone.kind === "peer") && !peers.includes(zone.name))
+    .map(({ name }) => name);
 }
 
 /** Sorts by name. Router names need not be unique, so the content decides between equal names. */

@@ -11,6 +11,7 @@ import {
   isOwnershipKey,
   OWNERSHIP_RECORD_PREFIX,
   parseOwnershipRecord,
+  parseRecordKey,
 } from "#core/model/tables/ownership-keys";
 import { ASSERTIONS_KEY_PREFIX } from "#core/model/transit/assertions";
 import {
@@ -200,11 +201,10 @@ export function applyKeys(
   }
 
   for (const [recordKey, record] of records) {
-    if (!recordKey.startsWith(OWNERSHIP_RECORD_PREFIX)) continue;
-    const [column = "", ...keyParts] = recordKey.slice(OWNERSHIP_RECORD_PREFIX.length).split(":");
+    const { column, key } = parseRecordKey(recordKey) ?? {};
+    if (column === undefined || key === undefined) continue;
     const { owner: holder, earlierValue } = parseOwnershipRecord(record);
     if (!isReleasing(holder) || !(row[column] instanceof Map)) continue;
-    const key = keyParts.join(":");
     const value = toMap(row[column]).get(key);
     if (value === undefined || !holdsSecret(key, value)) write(column, key, earlierValue);
     else if (declarations.some(({ owner }) => owner === holder)) continue;

@@ -127,6 +127,14 @@ export function chooseManifestName(
   // same port.
   const [owner, ...others] = [...inside].filter((name) => !outside.has(name) || portOwners.has(name));
   if (owner !== undefined && others.length === 0 && !outside.has(owner)) return owner;
+  return deriveManifestName(objects, listAllOwners(deployment).add(DEFAULT_MANIFEST_NAME));
+}
+
+/** Derives a valid name that is not in `used` from the first transit switch, route tag, transit router or router. */
+export function deriveManifestName(
+  objects: Pick<ExportedObjects, "transitSwitches" | "tags" | "transitRouters" | "routers">,
+  used: ReadonlySet<string>,
+): string {
   const { transitSwitches, tags, transitRouters, routers } = objects;
   const [first = ""] = [
     transitSwitches,
@@ -134,7 +142,6 @@ export function chooseManifestName(
     transitRouters,
     routers.flatMap(({ name }) => name ?? []),
   ].flatMap((names) => names.toSorted(compareNatural));
-  const used = listAllOwners(deployment).add(DEFAULT_MANIFEST_NAME);
   let name = first.replace(/[^\w.-]/g, "_");
   if (name === first && name !== "" && !used.has(name)) return name;
   // The suffix keeps names apart that differ only in the replaced characters.

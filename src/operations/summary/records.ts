@@ -1,11 +1,7 @@
 /** Describes the keys that `apply` stores for itself: owners and assertions. */
 
 import type { AnyRow } from "ovsdb-client-ts";
-import {
-  isOwnershipKey,
-  OWNERSHIP_RECORD_PREFIX,
-  parseOwnershipRecord,
-} from "#core/model/tables/ownership-keys";
+import { isOwnershipKey, parseOwnershipRecord, parseRecordKey } from "#core/model/tables/ownership-keys";
 import {
   ASSERTIONS_KEY_PREFIX,
   describeAssertion,
@@ -51,17 +47,18 @@ export function describeKeyOwners(row: RowVersions, object: RowVersions = row): 
     getCreator(object.table, side ?? {}),
   );
   const transfers = [...new Set([...before.keys(), ...after.keys()])].sort().flatMap((recordKey) => {
-    if (!recordKey.startsWith(OWNERSHIP_RECORD_PREFIX)) return [];
+    const subject = parseRecordKey(recordKey);
+    if (subject === undefined) return [];
     const [from, to] = [before.get(recordKey), after.get(recordKey)].map((record) =>
       record === undefined ? undefined : parseOwnershipRecord(record).owner,
     );
-    const [column = "", ...parts] = recordKey.slice(OWNERSHIP_RECORD_PREFIX.length).split(":");
-    const key = parts.join(":");
-    const hasNewValue = getMap(old, column).get(key) !== getMap(now, column).get(key);
+    const { column, key } = subject;
+    // An adoption adds no record for a whole column.
+    const hasNewValue = key === undefined || getMap(old, column).get(key) !== getMap(now, column).get(key);
     const followsValue = hasNewValue && (from === undefined || to === undefined);
     const followsObject =
       oldCreator !== newCreator && to === newCreator && (from ?? oldCreator) === oldCreator;
-    return from === to || followsValue || followsObject ? [] : { key: key || column, from, to };
+    return from === to || followsValue || followsObject ? [] : { key: key ?? column, from, to };
   });
   return [...groupByKeys(transfers, ({ from, to }) => [JSON.stringify([from, to])]).values()].flatMap(
     (group) =>

@@ -121,6 +121,7 @@ test("a mistake in the arguments of any export throws invalid-argument and write
     [deployment, "diagnoseDeployment", state, { baseline: state }],
     [deployment, "explainRoute", state, { text: "10.0.0.0/8", from: null, to: null }],
     [deployment, "exportManifest", state, { switches: ["ts1"] }],
+    [deployment, "exportManifests", state],
     [deployment, "listGateways", state],
     [deployment, "listRoutes", state],
     [deployment, "listRoutingDomains", state],

@@ -21,3 +21,10 @@ export function parseOwnershipRecord(record: string): { owner: string; earlierVa
   const [owner = "", ...valueParts] = record.split("=");
   return { owner, earlierValue: valueParts.length === 0 ? undefined : valueParts.join("=") };
 }
+
+/** Returns the subject of an ownership record, or undefined for any other key. `key` is undefined for a whole column. */
+export function parseRecordKey(recordKey: string): { column: string; key: string | undefined } | undefined {
+  if (!recordKey.startsWith(OWNERSHIP_RECORD_PREFIX)) return undefined;
+  const [column = "", ...keyParts] = recordKey.slice(OWNERSHIP_RECORD_PREFIX.length).split(":");
+  return { column, key: keyParts.length === 0 ? undefined : keyParts.join(":") };
+}

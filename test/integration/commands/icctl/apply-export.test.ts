@@ -91,6 +91,20 @@ test("apply creates a manifest's resources, detects drift and prunes removed ent
   expect(await sandbox.run("ovn-ic-nbctl", ["ts-list"])).toMatch(/^\S+ \(ts1\)\n$/);
 });
 
+test("export --out-dir writes a directory that can be adopted, and never replaces it", async () => {
+  const { sandbox } = await startTwoZones();
+  const directory = join(createTempDirectory(), "tenants");
+  const run = (...args: string[]) => runOvnIc(sandbox, ...args);
+  expect(await run("export", "--out-dir", directory)).toEqual({
+    stdout: `${directory}/global.yaml\n${directory}/ts1.yaml\n`,
+    stderr: "",
+    status: 0,
+  });
+  expect(await run("apply", directory, "--adopt", "--yes")).toMatchObject({ status: 0 });
+  expect(await run("apply", directory, "--prune", "--dry-run")).toMatchObject({ stderr: "", status: 0 });
+  expect(await run("export", "--out-dir", directory)).toMatchObject({ stdout: "", status: 1 });
+});
+
 test("apply keeps unmanaged resources and their transit switch", async () => {
   const { sandbox, nbctl } = await startTwoZones();
   const file = join(createTempDirectory(), "ic.yaml");

@@ -44,7 +44,10 @@ test("an export omits bookkeeping keys, empty entries, other options and the eff
         }),
     ]),
   );
-  expect(transit_switches).toEqual({ ts1: { external_ids: { note: "a,,b" } } });
+  // Without the null, apply would restore the recorded value.
+  expect(transit_switches).toEqual({
+    ts1: { other_config: { subnet: null }, external_ids: { note: "a,,b" } },
+  });
   expect(zones?.["az1"]?.options).toEqual({ "ic-route-adv": "true", "ic-list": "a,b" });
   expect(Object.keys(zones?.["az1"]?.routers ?? {})).toEqual(["lr1"]);
 });

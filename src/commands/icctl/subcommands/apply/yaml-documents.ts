@@ -49,6 +49,8 @@ export function parseYamlDocuments(text: string, file: string): YamlDocument[] {
   const documents = parseAllDocuments(text.replace(/^\ufeff/gm, ""), {
     lineCounter,
     prettyErrors: false,
+    // The default depends on the %YAML directive, and version 1.1 would read `no` as false.
+    schema: "core",
     stringKeys: true,
     merge: true,
     resolveKnownTags: false,

@@ -34,6 +34,16 @@ test.each([
     "a: 1\n---\n\ufeffb: 2\r\n\ufeff---\r\nc: 3",
     [{ a: 1 }, { b: 2 }, { c: 3 }],
   ],
+  ...["", "%YAML 1.1\n---\n"].map((header): [string, string, unknown[]] => [
+    `the values of YAML 1.2 with the header ${JSON.stringify(header)}`,
+    `${header}a: &c {no: on}\nb: {<<: *c, x: [no, 52:54:00:12:34:56, 010, 1_000, 2027-02-01, true]}`,
+    [
+      {
+        a: { no: "on" },
+        b: { no: "on", x: ["no", "52:54:00:12:34:56", "010", "1_000", "2027-02-01", true] },
+      },
+    ],
+  ]),
   ["a core tag", "a: !!str 5", [{ a: "5" }]],
   ["an explicit null", "options: {a: null}", [{ options: { a: null } }]],
 ])("reads %s", (_, text, expected) => {
