@@ -61,6 +61,7 @@ const TOO_SLOW = [
   "test/integration/operations/planning/recreated-switch.test.ts",
   "test/integration/operations/planning/renumbering.test.ts",
   "test/integration/operations/planning/returning-gateways.test.ts",
+  "test/integration/operations/planning/revert.test.ts",
   "test/unit/analysis/absent-databases.test.ts",
   "test/unit/analysis/doctor/checks.test.ts",
   "test/unit/analysis/doctor/path-lost.test.ts",

@@ -60,11 +60,17 @@ export function applyAssertions(
       // whole deployment has no name and lists all assertions, so applying it would otherwise duplicate them.
       const existing = name === DEFAULT_MANIFEST_NAME ? [...lists.values()].flat() : lists.get(name);
       const known = new Set(existing?.map(describeAssertion));
+      const extended = new Set<string>();
       for (const assertion of assertions.filter((candidate) => !known.has(describeAssertion(candidate)))) {
         const end = listAssertedZones(assertion).find((zone) => selection.zones.includes(zone));
         const owner = formatAssertionOwner(name, end ?? selection.zones[0]);
         lists.set(owner, [...(lists.get(owner) ?? []), assertion]);
+        extended.add(owner);
       }
+      // A list that grows takes the manifest's order, so that reverting a removal restores the stored value.
+      const positions = new Map(assertions.map((assertion, i) => [describeAssertion(assertion), i]));
+      const getPosition = (assertion: Assertion) => positions.get(describeAssertion(assertion)) ?? -1;
+      for (const owner of extended) lists.get(owner)?.sort((a, b) => getPosition(a) - getPosition(b));
     }
     for (const [owner, assertions] of lists) {
       const { name, zone } = parseAssertionOwner(owner);
