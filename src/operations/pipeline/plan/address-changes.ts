@@ -27,7 +27,9 @@ export function listAddressChanges(current: DeploymentState, edited: DeploymentS
   const after = indexPorts(edited);
   return [...indexPorts(current)].flatMap(([key, port]): AddressChange[] => {
     const other = after.get(key);
-    if (other === undefined) return [];
+    // A deleted port stays in IC-SB until its controller has run.
+    const isDeleted = (row: "declaration" | "routerPort") => port[row] !== undefined && !other?.[row];
+    if (other === undefined || isDeleted("declaration") || isDeleted("routerPort")) return [];
     const [old, now] = [readAddresses(port), readAddresses(other)];
     const kind = (["ip", "mac"] as const).find((name) => isAnyLost(old[name], now[name]));
     return kind === undefined ? [] : [{ port, kind }];
