@@ -312,7 +312,8 @@ async function buildRequest(
   const drift = [
     ...(isComplete ? findMissingManifests(deployment, shared) : []),
     ...differences.drift,
-    ...(await findAssertionDrift(context, shared, edits)),
+    // Tracing the assertions of all tenants takes seconds, during which a real run would hold the writer lock.
+    ...(options.dryRun ? await findAssertionDrift(context, shared, edits) : []),
   ];
   return {
     drift,

@@ -23,8 +23,8 @@ export interface Drift extends Problem {
    * - `missing-manifest`: a manifest owns objects or keys, but is neither applied nor in `ignore_owners`
    * - `missing-router`: a router that the manifest had attached no longer exists
    * - `unlisted-router-option`: no manifest lists or owns an `ic-*` option of a listed router
-   * - `violated-assertion`: an assertion is violated, and the change does not repair it
-   * - `unknown-assertion`: an assertion is unknown or invalid, and the change does not repair it
+   * - `violated-assertion`, in a dry run: an assertion is violated, and the change does not repair it
+   * - `unknown-assertion`, in a dry run: an assertion is unknown or invalid, and the change does not repair it
    * - `unreadable-zone`: a configured zone cannot be read, so its differences are unknown
    */
   readonly kind:
