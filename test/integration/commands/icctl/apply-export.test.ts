@@ -304,7 +304,10 @@ test("export omits an empty filter, and null removes a filter", async () => {
   expect(await listFilters()).toEqual(["ic-route-filter-learn"]);
   const manifest = "zones: { az1: { routers: { lr1: { options: { ic-route-filter-learn: null } } } } }";
   expect(await apply(manifest, "--yes")).toMatchObject({ status: 0 });
-  expect(await listFilters()).toBeNull();
+  // Applying an export without the key would restore the filter.
+  expect((await runOvnIc(sandbox, "export")).stdout.match(/ic-route-filter-.*/g)).toEqual([
+    "ic-route-filter-learn: null",
+  ]);
 });
 
 test("export omits and names secrets, and apply removes one only for null", async () => {
@@ -395,5 +398,5 @@ test("export escapes control characters on a terminal", async () => {
     ...process.env,
     ...sandbox.env,
   });
-  expect(output).toContain("a\\x9b2J\\u202ez");
+  expect(output).toContain("a\\u009b2J\\u202ez");
 });

@@ -87,6 +87,18 @@ test("an adoption shows the new owners", async () => {
   `);
 });
 
+test("a rename shows only the new owner of each object", async () => {
+  const { apply } = await createDeployment("red");
+  const assertions = [{ from: "az1/red", to: "az1/lr1", expect: "unreachable" }];
+  const manifest = tenant("red", { options: { "ic-route-tag": "red" } }, { assertions });
+  await apply(manifest);
+  expect(await apply({ ...manifest, name: "auth", renamed_from: "red" })).toEqual([
+    "~ transit switch red: owner red → auth",
+    '~ assertion "az1/red must not reach az1/lr1" on red: owner red → auth',
+    "~ port lrp-red-red of red on red: owner red → auth",
+  ]);
+});
+
 test("a key that only gets another owner is shown", async () => {
   const { apply } = await createDeployment();
   const zones = { az1: { options: { "ic-route-denylist": "10.9.0.0/16" } } };
