@@ -127,7 +127,7 @@ function listMainRows(rows: NetChanges, row: RowVersions): readonly RowVersions[
   const list = GATEWAY_LISTS.find(({ table }) => table === row.table);
   if (list !== undefined) return rows.find(list.parent, list.column, row.uuid);
   const port = row.table === "Logical_Switch_Port" ? findRouterPort(rows, row) : undefined;
-  // The line of an added or deleted port has no room for an old and a new value.
+  // The line of an added or deleted port cannot show an old and a new value.
   const fits = port !== undefined && [getAction(row), "update"].includes(getAction(port));
   return [fits ? port : row];
 }

@@ -10,7 +10,7 @@ import type { Manifest } from "#operations/manifest/manifest";
 import { getManifestName } from "#operations/manifest/manifest";
 import { toYaml } from "./format.ts";
 
-/** Leaves room for a suffix within the 255 bytes that file systems allow. */
+/** The limit without the suffix. File systems allow 255 bytes in total. */
 const MAX_STEM_LENGTH = 100;
 
 /** The device names of Windows, on which a checkout of the directory would fail. */
