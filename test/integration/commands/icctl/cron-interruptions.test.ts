@@ -1,5 +1,5 @@
 // Which changes need a waiver, or print a warning, because a zone runs from cron.
-import { writeFileSync } from "node:fs";
+import { appendFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { createTempDirectory, runOvnIc } from "#test/harness/programs/ic-daemon";
@@ -65,7 +65,7 @@ test("an additional address, a removal and a change to a broken port need no wai
 });
 
 test("a new route tag needs a waiver if the other zone would reject the old tag first", async () => {
-  const { useCron, listWaivers, nbctl, settled } = await startDeployment();
+  const { useCron, listWaivers, nbctl, settled, run } = await startDeployment();
   const setOption = (zone: Zone, option: string) =>
     nbctl(zone, "set", "Logical_Router_Port", "lr1-ts1", `options:${option}`);
   await setOption("az1", "ic-route-tag=old");
@@ -77,6 +77,10 @@ test("a new route tag needs a waiver if the other zone would reject the old tag 
   az2: {routers: {lr1: {transit_switches: {ts1: {options: {ic-route-learn-tag-rules: "${rule}"}}}}}}`);
   expect(await listWaivers(`apply ${retag("block:old")}`)).toEqual(["cron-zone=az1"]);
   expect(await listWaivers(`apply ${retag("block:other")}`)).toEqual([]);
+  const file = retag("block:old");
+  const { stderr } = await run(`apply ${file} --dry-run`);
+  appendFileSync(file, `allow: [${/\{identity: .*/.exec(stderr)?.[0]}]\n`);
+  expect(await listWaivers(`apply ${file}`)).toEqual([]);
 });
 
 test("the removal of a redundant connection needs no waiver", async () => {

@@ -6,6 +6,8 @@ import { listHosts } from "#analysis/reachability/losses/router-hosts";
 import { findRedirectChassis } from "#core/model/gateways/chassis";
 import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import { formatAddress } from "#core/net/prefix";
+import type { Manifest } from "#operations/manifest/index";
+import { createSignerFinder } from "#operations/manifest/waiver-signers";
 import { planChange, SimulatedDeployment } from "#operations/pipeline/index";
 import type { Row } from "#test/harness/analysis/deployment-fixture";
 import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
@@ -188,6 +190,19 @@ test.each<[string, FixtureMutation[], string[]]>([
     errors.map(({ waiver }) => waiver),
     JSON.stringify(errors),
   ).toEqual(waivers);
+});
+
+test("only the manifest of a router can waive the loss of its traffic", async () => {
+  const state = buildState([EDGE, OFF_GATEWAY]);
+  const { errors } = await planChange(state, { edits: [attach("lre")] });
+  const manifests = ["lre", "lr1"].map(
+    (name): Manifest => ({ version: 1, name, zones: { az1: { routers: { [name]: null } } } }),
+  );
+  const listSigners = (changed: string) =>
+    errors.flatMap(
+      createSignerFinder(state, manifests, new Map([[changed, { members: [], isShared: false }]])),
+    );
+  expect(["lre", "lr1"].map(listSigners)).toEqual([["lre"], []]);
 });
 
 test("a NAT rule that its own check refuses adds no flows to the router's other losses", async () => {
