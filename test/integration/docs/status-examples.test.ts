@@ -1,7 +1,9 @@
 // Creates each of the "Typical situations" in ovn-icctl-status(8), and compares `status` with the entry.
+
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
+import { sampleCases } from "#test/harness/combinations";
 import { BIN_DIRECTORY, ROOT } from "#test/harness/programs/built-programs";
 import { createTempDirectory, runProgram } from "#test/harness/programs/ic-daemon";
 import { expectEventually } from "#test/harness/wait";
@@ -90,7 +92,7 @@ test("each entry of the manual page has a situation", () => {
   expect(ROWS.map(([title]) => title)).toEqual(Object.keys(SITUATIONS));
 });
 
-test.for(ROWS)("%s: %j", { timeout: 300_000 }, async ([title, expected]) => {
+test.for(sampleCases(ROWS))("%s: %j", { timeout: 300_000 }, async ([title, expected]) => {
   const { layout = "--example", change = "", outage = "", options = "" } = SITUATIONS[title] ?? {};
   const directory = createTempDirectory();
   const env = { ...process.env, PATH: `${BIN_DIRECTORY}:${process.env["PATH"]}` };

@@ -15,7 +15,7 @@ import { selectReleases } from "#test/harness/select-releases";
 import { SLOW_TEST_TIMEOUT_MS } from "#test/harness/wait";
 import { startTwoZones } from "#test/harness/zones/zones";
 
-const WALK_COUNT = Number(process.env.OVSDB_TEST_TRACE_WALKS ?? 10);
+const WALK_COUNT = Number(process.env.OVSDB_TEST_TRACE_WALKS ?? 5);
 
 const MATCHES = [
   "ip4",

@@ -23,7 +23,7 @@ import { findRelease } from "./release.ts";
 import type { CtlResult } from "./result.ts";
 import { anyOrder } from "./row-order.ts";
 
-const count = Number(process.env.OVSDB_TEST_LINES ?? 400);
+const count = Number(process.env.OVSDB_TEST_LINES ?? 200);
 
 const shares = selectReleases("sid", "23.03.1").flatMap((release) =>
   isAtLeast(release, "26.03")

@@ -15,6 +15,7 @@ import { planChange } from "#operations/pipeline/index";
 import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import { buildFixture } from "#test/harness/analysis/fixture-mutations";
+import { sampleCases } from "#test/harness/combinations";
 import { expectJsonDefinition } from "#test/harness/json-output";
 import { ROOT } from "#test/harness/programs/ic-daemon";
 import { CASES } from "./cases/all.ts";
@@ -132,7 +133,7 @@ function invertUuids(text: string): string {
 /** These checks report rows that share a name, which only a UUID distinguishes. */
 const DUPLICATE_NAME_CODES = ["IC0301", "IC0302"];
 
-test.each(CASES)(
+test.each(sampleCases(CASES))(
   "the identities of $code survive the recreation of all rows (case %$)",
   ({ code, mutate }) => {
     const { dumps, findings } = diagnoseCase(mutate);

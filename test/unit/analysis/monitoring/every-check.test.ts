@@ -24,7 +24,7 @@ import {
 beforeEach(() => void vi.useFakeTimers({ toFake: ["performance"] }));
 afterEach(() => void vi.useRealTimers());
 
-test.each(CASES)(
+test.each(sampleCases(CASES))(
   "the fault of $code gives the findings of doctor, and its repair clears them (case %$)",
   ({ mutate }) => {
     const follower = new Follower();

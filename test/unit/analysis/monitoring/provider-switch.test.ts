@@ -8,6 +8,7 @@ import { buildMonitorDiagnosis } from "#analysis/monitoring/reports/monitor-diag
 import { SCHEMAS } from "#core/model/index";
 import type { AnyRowSource, DeploymentRows } from "#deployment/state/deployment-state";
 import { DeploymentState, getTable } from "#deployment/state/deployment-state";
+import { RUNS_ALL_COMBINATIONS } from "#test/harness/combinations";
 import { labelToUuid } from "#test/harness/memory/fixture-database";
 import { createRandom, pickRandom, SEED } from "#test/harness/random";
 import { addChassis } from "#test/unit/deployment/gateway-mutations";
@@ -206,7 +207,9 @@ test("two routers in different shards with one external address are reported, un
   expect(follower.codes).toEqual(before);
 });
 
-test.each([0, 1, 2])("a monitor and a direct read agree after random changes of ports (sequence %i)", (i) => {
+const SEQUENCES = RUNS_ALL_COMBINATIONS ? [0, 1, 2] : [0];
+
+test.each(SEQUENCES)("a monitor and a direct read agree after random changes of ports (sequence %i)", (i) => {
   const random = createRandom(SEED + i);
   const pick = <T>(...values: T[]) => pickRandom(random, values);
   const pickAddress = () => pick(NEXT_HOP, NEXT_HOP, ROUTER_ADDRESS, UNUSED, "198.18.0.201");

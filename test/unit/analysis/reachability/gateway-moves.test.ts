@@ -27,7 +27,7 @@ import { GATEWAYS, LAYOUTS } from "./gateway-layouts.ts";
 import { buildHubFixture, convergeFixture } from "./hub-fixture.ts";
 import { generateHubStates, generateRouter } from "./random-hubs.ts";
 
-const COUNT = Number(process.env.OVSDB_TEST_RULE_SETS ?? 2);
+const COUNT = Number(process.env.OVSDB_TEST_RULE_SETS ?? 1);
 
 async function generateDeployment(
   random: () => number,

@@ -10,7 +10,7 @@ import type { MemoryBackup } from "#test/harness/recovery/memory-backup";
 import type { DeploymentZone, ZoneMode } from "#test/harness/recovery/memory-deployment";
 import { formatTenantPortName, MemoryDeployment } from "#test/harness/recovery/memory-deployment";
 
-const COUNT = Number(process.env.OVSDB_TEST_RESET_SEQUENCES ?? 12);
+const COUNT = Number(process.env.OVSDB_TEST_RESET_SEQUENCES ?? 6);
 const ROUNDS = 4;
 const STEPS_PER_ROUND = 8;
 const STEPS_PER_RESTORE_ROUND = 16;

@@ -9,6 +9,7 @@ import {
   describeDiagnosis,
   selectInterconnection,
 } from "#test/harness/analysis/interconnection";
+import { sampleCases } from "#test/harness/combinations";
 import { CASES } from "#test/unit/analysis/doctor/cases/all";
 
 const build = (mutate: FixtureMutation) => addUnattachedTenants(buildDeployment(mutate));
@@ -21,7 +22,7 @@ function describeInterconnection(deployment: DeploymentState) {
   return { findings: findings.filter((text) => !ABOUT_UNATTACHED_ROWS.test(text)), ...rest };
 }
 
-test.each(CASES)(
+test.each(sampleCases(CASES))(
   "the interconnection has the findings and paths of the deployment for $code (case %$)",
   ({ mutate }) => {
     const whole = build(mutate);

@@ -6,6 +6,7 @@ import { selectDomains } from "#deployment/scope/select-domains";
 import type { DomainSelector } from "#deployment/state/deployment-scope";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
+import { sampleCases } from "#test/harness/combinations";
 import { CASES } from "#test/unit/analysis/doctor/cases/all";
 
 const SCOPED_CHECKS = DOCTOR_CHECKS.filter(({ needsAllDomains }) => needsAllDomains !== true);
@@ -37,7 +38,7 @@ const OUTSIDE_ANY_DOMAIN = /^IC0208 .* backend 10\.0\.2\.5 |^IC0223 |^IC0209 .* 
 
 const SCOPED_CASES = CASES.filter(({ code }) => SCOPED_CHECKS.some((check) => check.code === code));
 
-test.each(SCOPED_CASES)(
+test.each(sampleCases(SCOPED_CASES))(
   "the domains together have the same findings as the deployment for $code (case %$)",
   ({ mutate }) => {
     const fixture = new DeploymentFixture();

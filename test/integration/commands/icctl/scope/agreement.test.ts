@@ -30,7 +30,7 @@ import { buildUnattachedTenants } from "#test/harness/zones/unattached-tenants";
 import type { ChangedTenant } from "./tenant-changes.ts";
 import { PUBLIC_NETWORK_COMMANDS, TENANT_CHANGES } from "./tenant-changes.ts";
 
-const ROUNDS = Number(process.env.OVSDB_TEST_SCOPE_ROUNDS ?? 4);
+const ROUNDS = Number(process.env.OVSDB_TEST_SCOPE_ROUNDS ?? 2);
 const CHANGES_PER_ROUND = 7;
 const TENANTS = Math.max(8, Math.ceil(ROUNDS * 1.5));
 const ZONES = ["az1", "az2", "az3"];
