@@ -58,6 +58,7 @@ installed_needs=(
   openvswitch-switch:ovs-vsctl
   ovn-ic:ovn-ic
   ovn-host:ovn-controller
+  git:git
   iproute2:ip
   iputils-ping:ping
   nftables:nft

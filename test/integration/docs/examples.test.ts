@@ -11,6 +11,7 @@ const PAGES = [
   "existing-deployment",
   "tutorial",
   "operations",
+  "git",
   "gateways",
   "multi-tenant",
   "shared-switches",
