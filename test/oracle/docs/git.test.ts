@@ -113,10 +113,9 @@ test("the CI of the guide takes a deployment through twelve commits", { timeout:
   await revert(BOTH);
   expect(await findGateway()).toBe(active);
 
-  edit("blue", "  ts-blue: {}", "  ts-blue: {shared: true}");
-  edit("red", "{ts-red: {}}", "{ts-red: {}, ts-blue: {}}");
-  const entries = (await run("sh ci/check.sh", 1)).match(/- \{ ?identity: .*\}/g) ?? [];
-  write("red", `${read("red")}allow:\n${entries.join("\n").replaceAll("REASON", "a shared database")}\n`);
+  edit("red", "az2: {routers: {", "az2: {routers: {blue: {transit_switches: {ts-red: {}}}, ");
+  const [entry = ""] = (await run("sh ci/check.sh", 1)).match(/\{identity: .*\}/) ?? [];
+  write("red", `${read("red")}allow: [${entry.replace(/reason: ".*?"/, "reason: a shared database")}]\n`);
   await commit("join", ["red to red", "red to blue", "blue to blue"]);
   const joinCommit = (await run("git rev-parse HEAD")).trim();
   const log = await run(`ovsdb-tool show-log ${oracle.lab.findZone("az1").dir}/ovnnb_db.db`);
