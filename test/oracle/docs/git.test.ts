@@ -118,8 +118,8 @@ test("the CI of the guide takes a deployment through twelve commits", { timeout:
   write("red", `${read("red")}allow: [${entry.replace(/reason: ".*?"/, "reason: a shared database")}]\n`);
   await commit("join", ["red to red", "red to blue", "blue to blue"]);
   const joinCommit = (await run("git rev-parse HEAD")).trim();
-  const log = await run(`ovsdb-tool show-log ${oracle.lab.findZone("az1").dir}/ovnnb_db.db`);
-  const record = log.split("\n").find((line) => line.includes(joinCommit));
+  const log = await run(`ovsdb-tool show-log ${oracle.lab.findZone("az2").dir}/ovnnb_db.db`);
+  const record = log.split("\n").find((line) => line.includes(joinCommit) && line.includes(", plan "));
   expect(record).toContain("operator@example.com");
   expect(record).toContain("a shared database");
   await revert(BOTH);
