@@ -1,4 +1,4 @@
-/** Recognizes secrets for `gather`, `export` and `apply`. ovn-icctl-gather(8) documents the rules. */
+/** Recognizes secrets by their names. ovn-icctl-gather(8) documents the rules. For map keys, use `redactMapValue`. */
 
 /** The text that replaces a secret. */
 export const REDACTED = "<redacted>";
@@ -33,9 +33,4 @@ export function redactUrls(text: string): string {
         isSecretKey(start) ? start + REDACTED : parameter,
       ),
   );
-}
-
-/** Checks whether the value of a map key is a secret, or contains one. */
-export function holdsSecret(key: string, value: string): boolean {
-  return isSecretKey(key) || redactUrls(value) !== value;
 }

@@ -4,6 +4,7 @@ import type { JsonValue, OvsSchema } from "ovsdb-client-ts";
 import { isJsonObject } from "ovsdb-client-ts/internal";
 import { SCHEMAS, SERVER_CONFIG_TABLES } from "#core/model/index";
 import { extendSchema } from "#core/model/rbac/index";
+import { redactMapValue } from "#core/model/secrets/map-values";
 import { isUnknownColumn } from "#core/schema/forwarding-settings";
 import { splitCommandError } from "#core/util/command-errors";
 import { isSecretKey, REDACTED, redactUrls } from "#core/util/secrets";
@@ -117,7 +118,7 @@ function maskDatum(datum: JsonValue): JsonValue {
 
 function redactPair(pair: JsonValue): JsonValue {
   const [key, value] = Array.isArray(pair) ? pair : [];
-  return typeof key === "string" && typeof value === "string" && isSecretKey(key) ? [key, REDACTED] : pair;
+  return typeof key === "string" && typeof value === "string" ? [key, redactMapValue(key, value)] : pair;
 }
 
 /** Returns the pairs of a map in wire format (RFC 7047 §5.1), or null if the datum is not a map. */

@@ -1,11 +1,13 @@
 import type { Uuid } from "ovsdb-client-ts";
 import { hasGatewayChassis, isReservationKey } from "#core/model/index";
+import { holdsSecret } from "#core/model/secrets/map-values";
 import {
   isOwnershipKey,
   OWNERSHIP_RECORD_PREFIX,
   parseOwnershipRecord,
   parseRecordKey,
 } from "#core/model/tables/ownership-keys";
+import { INCUS_ALLOCATION_KEY_PREFIX } from "#core/model/transit/address-reservations";
 import { listStoredAssertions } from "#core/model/transit/assertions";
 import { isSharedTransit } from "#core/model/transit/shared-transits";
 import type { TransitSwitch } from "#core/schema/ic-nb";
@@ -13,7 +15,6 @@ import { SHARED_TRANSIT_KEY } from "#core/schema/keys/index";
 import { is, requireArguments } from "#core/util/arguments";
 import { compareNatural } from "#core/util/natural-order";
 import { ProblemError } from "#core/util/problem";
-import { holdsSecret } from "#core/util/secrets";
 import { suggestCommand } from "#core/util/suggested-commands";
 import type { DomainSelector } from "#deployment/state/deployment-scope";
 import { DOMAIN_SELECTOR } from "#deployment/state/deployment-scope";
@@ -223,7 +224,7 @@ function isBookkeepingKey(key: string): boolean {
     isOwnershipKey(key) ||
     isTransitSettingKey(key) ||
     isReservationKey(key) ||
-    key.startsWith("incus-allocation-")
+    key.startsWith(INCUS_ALLOCATION_KEY_PREFIX)
   );
 }
 

@@ -6,6 +6,7 @@
 
 import type { OvsSchema, Transaction, Uuid } from "ovsdb-client-ts";
 import { groupByKeys, isDrained } from "#core/model/index";
+import { holdsSecret } from "#core/model/secrets/map-values";
 import { ConflictError } from "#core/model/tables/database-edit";
 import {
   isOwnershipKey,
@@ -23,7 +24,7 @@ import {
   VENDOR_KEY,
 } from "#core/schema/keys/index";
 import { getOrCreate } from "#core/util/maps";
-import { holdsSecret } from "#core/util/secrets";
+import { REDACTED } from "#core/util/secrets";
 import type { ManifestLocation } from "./location.ts";
 import { ManifestError } from "./location.ts";
 import type { KeyValue, KeyValues } from "./manifest.ts";
@@ -179,6 +180,11 @@ export function applyKeys(
     if (isOwnershipKey(key) || key === DRAINED_OPTION.name)
       throw new ManifestError(source, `cannot set ${subject}: the key is reserved`, {
         code: "invalid-argument",
+      });
+    if (value?.includes(REDACTED))
+      throw new ManifestError(source, `cannot set ${subject}: the value is redacted`, {
+        code: "invalid-argument",
+        hints: ["write the real value, or remove the key from the manifest"],
       });
     const conflict = entries.find((other) => other.value !== value);
     if (conflict !== undefined)

@@ -29,6 +29,7 @@ import { listOwnedObjects } from "./owned-objects.ts";
 import type { AnyTransaction } from "./ownership.ts";
 import {
   formatAssertionOwner,
+  formatRecord,
   getRecordColumn,
   listOwners,
   parseAssertionOwner,
@@ -174,9 +175,10 @@ function renameRow(
     else txn.setKey(table, uuid, column, key, value);
   };
   const records = new Map(read());
-  for (const [key, record] of records)
-    if (isOwnershipKey(key) && parseOwnershipRecord(record).owner === from)
-      write(key, to + record.slice(from.length));
+  for (const [key, record] of records) {
+    const { owner, earlierValue } = parseOwnershipRecord(record);
+    if (isOwnershipKey(key) && owner === from) write(key, formatRecord(to, earlierValue));
+  }
   const lists = listStoredAssertions(records).toSorted((a, b) => compareNatural(a.manifest, b.manifest));
   for (const { manifest: owner, assertions } of lists) {
     const { name, zone } = parseAssertionOwner(owner);

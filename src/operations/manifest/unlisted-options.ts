@@ -2,10 +2,10 @@
 
 import type { ZoneView } from "#core/model/index";
 import { groupByKeys, isDrained } from "#core/model/index";
+import { holdsSecret } from "#core/model/secrets/map-values";
 import { ADVERTISE_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter } from "#core/schema/nb";
 import type { Problem } from "#core/util/problem";
-import { holdsSecret } from "#core/util/secrets";
 import type { ZoneRequest } from "./apply-zone.ts";
 import type { Drift, DriftContext } from "./drift.ts";
 import { describeEntry } from "./drift.ts";

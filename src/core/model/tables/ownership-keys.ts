@@ -1,6 +1,7 @@
 /** The map keys with which `apply` records the owner of a row, or of one of its keys. */
 
 import { CREATOR_KEY } from "../../schema/keys/index.ts";
+import { REDACTED } from "../../util/secrets.ts";
 
 /**
  * The prefix of an ownership record: `ovn-ic-apply:COLUMN:KEY=MANIFEST`, followed by `=VALUE` if the key had a
@@ -16,10 +17,14 @@ export function isOwnershipKey(key: string): boolean {
   return key === CREATOR_KEY.name || key.startsWith(OWNERSHIP_RECORD_PREFIX);
 }
 
-/** Parses the value of an ownership key: the name of a manifest, and the value that the manifest has replaced. */
+/**
+ * Parses the value of an ownership key: the name of a manifest, and the value that the manifest has replaced. A value
+ * that a support bundle has redacted is omitted, so that no plan restores or copies it.
+ */
 export function parseOwnershipRecord(record: string): { owner: string; earlierValue: string | undefined } {
   const [owner = "", ...valueParts] = record.split("=");
-  return { owner, earlierValue: valueParts.length === 0 ? undefined : valueParts.join("=") };
+  const value = valueParts.join("=");
+  return { owner, earlierValue: valueParts.length === 0 || value.includes(REDACTED) ? undefined : value };
 }
 
 /** Returns the subject of an ownership record, or undefined for any other key. `key` is undefined for a whole column. */

@@ -50,7 +50,7 @@ export function listDeclaredSubnets(ts: TransitSwitch): Prefix[] {
 }
 
 /** The prefix of the keys in which Incus records a zone's addresses, as in `incus-allocation-az1="IPV4,IPV6"`. */
-const INCUS_ALLOCATION_KEY_PREFIX = "incus-allocation-";
+export const INCUS_ALLOCATION_KEY_PREFIX = "incus-allocation-";
 
 /**
  * Returns the addresses that Incus has allocated. The addresses have no prefix length. The owner of each

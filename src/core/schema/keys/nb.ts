@@ -192,3 +192,6 @@ const priorityIds = defineColumn<GatewayChassis | HAChassis, "external_ids">("ex
 export const SAVED_PRIORITY_KEY = priorityIds.string("ovn-ic-saved-priority");
 /** The priority that `ovn-icctl gateway drain` wrote. */
 export const DRAIN_PRIORITY_KEY = priorityIds.string("ovn-ic-drain-priority");
+
+/** The start of the key in `NB_Global.external_ids` that reserves a chassis name. The value lists its addresses. */
+export const CHASSIS_RESERVATION_KEY_PREFIX = "interconn-chassis-";

@@ -1,7 +1,7 @@
 /** Hides the secrets in a plan's rows, which end up in the logs of scheduled dry runs. */
 import { isJsonObject } from "ovsdb-client-ts/internal";
+import { redactMapValue } from "#core/model/secrets/map-values";
 import type { ColumnChange, JsonColumn, RowDescription } from "#core/sync/plan/index";
-import { isSecretKey, REDACTED, redactUrls } from "#core/util/secrets";
 
 /** Replaces the secrets in the maps of a row change, by the rules of `gather`. A missing value stays null. */
 export function redactRow(row: RowDescription): RowDescription {
@@ -17,7 +17,7 @@ export function redactRow(row: RowDescription): RowDescription {
 }
 
 function redactValue(key: string, value: JsonColumn): JsonColumn {
-  if (typeof value === "string") return isSecretKey(key) ? REDACTED : redactUrls(value);
+  if (typeof value === "string") return redactMapValue(key, value);
   if (!isJsonObject(value)) return value;
   return Object.fromEntries(Object.entries(value).map(([name, item]) => [name, redactValue(name, item)]));
 }

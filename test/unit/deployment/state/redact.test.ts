@@ -48,6 +48,13 @@ test.each(["ssh://git@host:22/repo", "https://host:8443/@me", "http://[fd00::1]/
   },
 );
 
+test("keeps the assertions of a manifest whose name suggests a secret, and the owner of a secret", () => {
+  expect(hasRedactedValues(redactOption("ovn-ic-assertions-auth", "[]"))).toBe(false);
+  const record = redactOption("ovn-ic-apply:options:api_token", "billing=hunter2");
+  expect(JSON.stringify(record)).toContain('"billing=<redacted>"');
+  expect(hasRedactedValues(record)).toBe(true);
+});
+
 test("redacts the error of a command that a controller has recorded in a row", () => {
   const error = "cannot connect to IC-SB: command:ic.sb: the command exited with status 1";
   const dumps = buildDeploymentDumps();

@@ -217,3 +217,15 @@ test("shared: false removes the mark of a shared switch", async () => {
   };
   expect([await apply(true), await apply(false)]).toEqual([["true"], [undefined]]);
 });
+
+test("a redacted value is neither written nor restored", async () => {
+  const { nb, apply, listOptions } = createZone({ hook: "none" });
+  const redacted = "https://user:<redacted>@host";
+  await expect(apply({ options: { hook: redacted } })).rejects.toThrow("the value is redacted");
+  const txn = nb.transaction();
+  for (const { _uuid } of nb.table("NB_Global"))
+    txn.setKey("NB_Global", _uuid, "external_ids", "ovn-ic-apply:options:hook", `default=${redacted}`);
+  await txn.commit();
+  await apply({});
+  expect(listOptions("NB_Global")).toEqual({});
+});

@@ -18,7 +18,7 @@ import {
   nbGlobalRef,
   oldAndNewRows,
 } from "#core/model/index";
-import { STRICT_OPTION } from "#core/schema/keys/index";
+import { CHASSIS_RESERVATION_KEY_PREFIX, STRICT_OPTION } from "#core/schema/keys/index";
 import type { NBGlobal } from "#core/schema/nb";
 import type { Chassis } from "#core/schema/sb";
 import type { Reconciler } from "#core/sync/plan/index";
@@ -26,9 +26,6 @@ import { ALL_KEYS, updateRow } from "#core/sync/plan/index";
 import { groupByKeys } from "#core/util/group-by";
 import { shellQuote } from "#core/util/printable";
 import { findLocalChassisByAddress, getGatewayIndexes } from "./tables.ts";
-
-/** A reservation's key is this prefix and the chassis name. Its value is a comma-separated list of addresses. */
-const KEY_PREFIX = "interconn-chassis-";
 
 /** The name of a local chassis, and its tunnel addresses in canonical form. */
 export interface ChassisReservation {
@@ -67,14 +64,14 @@ export const chassisReservationReconciler: Reconciler = {
     const record = (value: string | null, why: string) =>
       updateRow(view, plan, "nb", "NB_Global", global, {
         columns: {},
-        mapKeys: { external_ids: { [KEY_PREFIX + name]: value } },
+        mapKeys: { external_ids: { [CHASSIS_RESERVATION_KEY_PREFIX + name]: value } },
         why: `chassis-reservations: ${why}`,
       });
     if (!isStrict(view)) return record(null, `${STRICT_OPTION.name} is not enabled`);
     const chassis = view.sbIndexes.chassisByName.get(name);
     if (chassis !== undefined && !isRemoteChassis(chassis))
       return record(listAddresses(view, chassis).join(), `Chassis ${name} is local`);
-    const reserved = global.external_ids.get(KEY_PREFIX + name)?.split(",") ?? [];
+    const reserved = global.external_ids.get(CHASSIS_RESERVATION_KEY_PREFIX + name)?.split(",") ?? [];
     const [successor] = reserved.flatMap((ip) => findLocalChassisByAddress(view, ip) ?? []);
     if (successor !== undefined) record(null, `Chassis ${successor.name} has replaced ${name}`);
   },
@@ -90,7 +87,10 @@ function listAddresses(view: ZoneView, chassis: Chassis): string[] {
 
 /** Checks whether a name is reserved for a local chassis. Always false unless strict mode is on. */
 export function isChassisNameReserved(view: ZoneView, name: string): boolean {
-  return isStrict(view) && view.nb.NB_Global.first()?.external_ids.has(KEY_PREFIX + name) === true;
+  return (
+    isStrict(view) &&
+    view.nb.NB_Global.first()?.external_ids.has(CHASSIS_RESERVATION_KEY_PREFIX + name) === true
+  );
 }
 
 /** Returns the names of the local chassis for which a tunnel address is reserved, in any notation. */
@@ -107,7 +107,14 @@ export function describeReservation(
   view: ZoneView,
   name: string,
 ): { readonly reason: "chassis-reserved"; readonly text: string; readonly decidedBy: DecidingRow } {
-  const command = shellQuote(["ovn-nbctl", "remove", "NB_Global", ".", "external_ids", KEY_PREFIX + name]);
+  const command = shellQuote([
+    "ovn-nbctl",
+    "remove",
+    "NB_Global",
+    ".",
+    "external_ids",
+    CHASSIS_RESERVATION_KEY_PREFIX + name,
+  ]);
   return {
     reason: "chassis-reserved",
     text: `is reserved for local chassis ${name} (if that chassis has left this zone, run: ${command})`,
@@ -118,12 +125,16 @@ export function describeReservation(
 /** Returns the old and new versions of the reservations that a change adds, modifies or removes. */
 export function listChangedReservations({ old, new: now }: RowChange<NBGlobal>): ChassisReservation[] {
   const isChanged = ({ name }: ChassisReservation) =>
-    old?.external_ids.get(KEY_PREFIX + name) !== now?.external_ids.get(KEY_PREFIX + name);
+    old?.external_ids.get(CHASSIS_RESERVATION_KEY_PREFIX + name) !==
+    now?.external_ids.get(CHASSIS_RESERVATION_KEY_PREFIX + name);
   return [...listReservations(old), ...listReservations(now)].filter(isChanged);
 }
 
 function listReservations(global: NBGlobal | null | undefined): ChassisReservation[] {
   return [...(global?.external_ids ?? [])]
-    .filter(([key]) => key.startsWith(KEY_PREFIX))
-    .map(([key, value]) => ({ name: key.slice(KEY_PREFIX.length), addresses: value.split(",") }));
+    .filter(([key]) => key.startsWith(CHASSIS_RESERVATION_KEY_PREFIX))
+    .map(([key, value]) => ({
+      name: key.slice(CHASSIS_RESERVATION_KEY_PREFIX.length),
+      addresses: value.split(","),
+    }));
 }
