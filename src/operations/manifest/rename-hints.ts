@@ -43,7 +43,10 @@ export async function suggestRename(
   if (!(await succeeds(manifests.map((other) => (other === manifest ? renamed : other))))) return error;
   const hint: Hint = `if "${holder}" is the previous name of this manifest, set "renamed_from: ${holder}" in it`;
   // The other hints transfer a single port, and would leave its switch with the previous name.
-  return new ManifestError(location, message, { code, cause: error, hints: [hint, ...hints.slice(0, 1)] });
+  const otherwise = hints
+    .slice(0, 1)
+    .map((other) => (typeof other === "string" ? `otherwise, ${other}` : other));
+  return new ManifestError(location, message, { code, cause: error, hints: [hint, ...otherwise] });
 }
 
 /**
