@@ -51,7 +51,7 @@ function generateManifest(choose: Choose): Manifest {
     shared: choose(`${name}.shared`, undefined, true, false),
   });
   const assertions = (name: string): TransitSwitchManifest["assertions"] =>
-    choose(`${name}.assertions`, undefined, ASSERTIONS, ASSERTIONS.slice(1), ASSERTIONS.slice(0, 1));
+    choose(`${name}.assertions`, undefined, [...ASSERTIONS], ASSERTIONS.slice(1), ASSERTIONS.slice(0, 1));
   const optional = <T>(setting: string, value: T) => choose(setting, value, value, value, undefined);
   const chassis = (name: string) => choose(`${name}.chassis`, undefined, "gw1", "gw3");
   const switchPort = (name: string) =>
@@ -91,7 +91,7 @@ function generateManifest(choose: Choose): Manifest {
       ),
       options: {
         ...keys(`${name}.filter`, "ic-route-filter-learn", "10.8.0.0/16", "10.9.0.0/16"),
-        ...choose(
+        ...choose<KeyValues>(
           `${name}.mtu`,
           {},
           {},

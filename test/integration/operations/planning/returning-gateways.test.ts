@@ -97,14 +97,15 @@ const assignAgain: FixtureMutation = (fixture) =>
 test("the return to a default choice is no drift, and a later loss is", async () => {
   const { deployment, apply } = await createDeployment();
   for (const port of [{}, MOVED, {}]) expect((await apply(onTs1(port, "red"))).result.drift).toEqual([]);
-  await deployment.edit({
+  const loss: DatabaseEdit<"nb"> = {
     database: "nb",
     zone: "az1",
     fill: (txn) => {
       for (const { _uuid, gateway_chassis } of txn.find("Logical_Router_Port", "name", "lrp-red-ts1"))
         txn.mutate("Logical_Router_Port", _uuid, "gateway_chassis", "delete", gateway_chassis.slice(0, 1));
     },
-  });
+  };
+  await deployment.edit(loss);
   expect((await apply(onTs1({}, "red"))).result.drift).toMatchObject([{ kind: "lost-gateway" }]);
 });
 
