@@ -72,11 +72,8 @@ export class PlanWaivers {
 
   /** Warns about the other waivers. This is not an error, so that a script keeps working after a fault is fixed. */
   describeUnused(): Problem[] {
-    // A command that is run a second time has no steps, and therefore none of the errors that it had to waive. A
-    // manifest keeps its waiver until the user removes it.
-    const isReported = ({ manifest }: Waiver) => manifest !== null || this.#steps.length > 0;
     return this.#all
-      .filter((waiver) => !this.#used.has(waiver) && isReported(waiver))
+      .filter((waiver) => !this.#used.has(waiver))
       .map(({ identity, manifest }) => {
         const subject = `waiver ${identity}${manifest === null ? "" : ` of manifest "${manifest}"`} is unused`;
         if (this.#refused.has(identity))

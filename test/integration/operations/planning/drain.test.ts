@@ -126,7 +126,7 @@ test("only the second of two drains that do not move the port reports an earlier
   }
 });
 
-test("a stopped component refuses a drain unless it is waived, and only an unused waiver of a real change is reported", async () => {
+test("a stopped component refuses a drain unless it is waived, and an unused waiver is reported", async () => {
   const session = await open(PAIR, [], { az2: { northd: STOPPED } });
   const plan = async (allow: string[]) => (await drainGateway(session, "gw1", { ...DRY_RUN, allow })).plan;
   const refused = await plan(["IC0627:az1/lr1/a"]);
@@ -139,7 +139,7 @@ test("a stopped component refuses a drain unless it is waived, and only an unuse
   expect([waived.errors, waived.warnings].map(formatProblems)).toEqual([[], [fault]]);
   expect(waived.digest).toBe(refused.digest);
   const empty = await undrainGateway(session, "gw1", { ...DRY_RUN, allow: ["IC0627:az1/lr1/a"] });
-  expect([empty.status, empty.plan.warnings]).toEqual(["unchanged", []]);
+  expect([empty.status, empty.plan.warnings.length]).toEqual(["unchanged", 1]);
   await expect(plan(["unreachable-zone=az9"])).rejects.toThrow("unknown reason");
 });
 
