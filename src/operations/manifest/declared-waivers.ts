@@ -2,23 +2,24 @@
 
 import { toPrintableJson } from "#core/util/printable";
 import type { Hint, Problem } from "#core/util/problem";
-import { summarizeNames } from "#core/util/summarize-names";
-import type { ChangeRequest, Waiver } from "../pipeline/index.ts";
+import type { ChangeRequest, Waiver, WaiverSigners } from "../pipeline/index.ts";
 import { IDENTITY_FORMS, isCompleteIdentity } from "../pipeline/index.ts";
 import { ManifestError } from "./location.ts";
 import type { Manifest, WaiverManifest } from "./manifest.ts";
 import { getManifestName } from "./manifest.ts";
 import type { AppliedPart } from "./manifest-changes.ts";
 import { listManifestChanges } from "./manifest-changes.ts";
-import { createSignerFinder } from "./waiver-signers.ts";
+import { createSignerFinder, formatManifests } from "./waiver-signers.ts";
 
 const MAX_WAIVER_DAYS = 30;
 /** The validity of a suggested entry, which must last until its pull request is merged. */
 const SUGGESTED_WAIVER_DAYS = 7;
+const SUGGESTED_REASON = "TODO: explain";
 const DAY_MS = 86_400_000;
 
 /**
- * Adds the waivers of some manifests to their request, and a warning for each one that has expired.
+ * Adds the waivers of some manifests to their request, and a warning for each one that has expired or still has the
+ * suggested reason.
  *
  * @throws ManifestError if an entry has an incomplete identity, or a date that is impossible or too far ahead
  */
@@ -29,7 +30,7 @@ export function addDeclaredWaivers(
   now = new Date(),
 ): ChangeRequest {
   const entries: Waiver[] = [];
-  const expired: Problem[] = [];
+  const warnings: Problem[] = [];
   for (const manifest of manifests) {
     const name = getManifestName(manifest);
     for (const [index, entry] of (manifest.allow ?? []).entries()) {
@@ -37,16 +38,22 @@ export function addDeclaredWaivers(
       const { identity, reason, until } = entry;
       if (until >= formatDay(now)) entries.push({ identity, manifest: name, reason, until });
       else
-        expired.push({
+        warnings.push({
           zone: null,
           text: `waiver ${identity} of manifest "${name}" expired on ${until}`,
           hints: ["remove the entry, or give it a later date if its change has not been applied"],
+        });
+      if (reason === SUGGESTED_REASON)
+        warnings.push({
+          zone: null,
+          text: `waiver ${identity} of manifest "${name}" gives no reason`,
+          hints: [`replace "${SUGGESTED_REASON}", because the databases' logs record the reason`],
         });
     }
   }
   return {
     ...request,
-    warnings: [...(request.warnings ?? []), ...expired],
+    warnings: [...(request.warnings ?? []), ...warnings],
     waivers: {
       entries,
       createSignerFinder: (deployment, steps) =>
@@ -79,15 +86,13 @@ function requireValidEntry(
     throw reject("until", `${until} is more than ${MAX_WAIVER_DAYS} days ahead`, `use ${limit} or earlier`);
 }
 
-function suggestEntry(identity: string, signers: readonly string[], now: Date): Hint {
-  const quoted = signers.map((name) => `"${name}"`);
-  const [names] = summarizeNames("manifest", quoted);
-  if (names === undefined)
-    return `allow in a manifest cannot accept ${identity}: it concerns no changed manifest, or another manifest's assertion`;
+function suggestEntry(identity: string, { manifests, obstacle }: WaiverSigners, now: Date): Hint {
+  if (manifests.length === 0)
+    return `no manifest can waive ${identity}${obstacle === undefined ? "" : `: ${obstacle}`}`;
   // A JSON string is also a YAML string, in every version of YAML.
   const until = formatDay(now, SUGGESTED_WAIVER_DAYS);
-  const entry = `{identity: ${toPrintableJson(identity)}, reason: "TODO: explain", until: "${until}"}`;
-  return `to accept it, add this entry to allow in ${names}: ${entry}`;
+  const entry = `{identity: ${toPrintableJson(identity)}, reason: "${SUGGESTED_REASON}", until: "${until}"}`;
+  return `to accept it, add this entry to the list allow in ${formatManifests(manifests)}: ${entry}`;
 }
 
 /** Formats a time as its day in UTC, such as `2027-01-31`. */

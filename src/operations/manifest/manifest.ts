@@ -96,7 +96,7 @@ export interface Manifest {
   /** The manifests of other repositories, which are not reported as missing. A final `*` matches any text. Default: none. */
   readonly ignore_owners?: readonly string[];
   /** Accepts refusals of a change to this manifest's objects. Default: none. */
-  readonly allow?: readonly WaiverManifest[];
+  readonly allow?: readonly WaiverManifest[] | null;
   readonly options?: KeyValues;
   readonly transit_switches?: ManifestSection<TransitSwitchManifest>;
   readonly transit_routers?: ManifestSection<TransitRouterManifest>;

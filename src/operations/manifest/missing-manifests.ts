@@ -40,7 +40,7 @@ function listOwnerHints(deployment: DeploymentState, name: string): string[] {
   const live = selectLiveTransits(deployment, objects).sort(compareNatural);
   if (live.length > 0)
     return [
-      `restore its file, because ${formatNameList(live)} still ${live.length === 1 ? "has" : "have"} ports; see "Deleting a manifest" in ovn-icctl-apply(8)`,
+      `restore its file, because ${formatNameList(live)} still ${live.length === 1 ? "has" : "have"} ports; to offboard it, see "Deleting a manifest" in ovn-icctl-apply(8)`,
     ];
   return [
     `to remove them, apply the directory with a file that has only ${JSON.stringify({ version: 1, name })}, and delete that file afterwards`,

@@ -42,13 +42,30 @@ function describeUnknownKey(key: string, { parentSchema }: ErrorObject): string 
   return `unknown key "${key}"${closest === undefined ? "" : `; did you mean "${closest}"?`}`;
 }
 
-function describeSchemaError({ keyword, message = "", params, parentSchema }: ErrorObject): string {
+function describeSchemaError(error: ErrorObject): string {
+  const { keyword, message = "", params, parentSchema } = error;
   if (keyword === "const") return `must be ${JSON.stringify(params["allowedValue"])}`;
   if (keyword === "enum") return `must be one of ${params["allowedValues"].join(", ")}`;
   if (keyword === "pattern" && typeof parentSchema?.["description"] === "string")
     return `must be ${parentSchema["description"]}`;
-  if (keyword === "type" && params["type"] === "object")
-    return "must be a mapping (see `ovn-icctl export` for an example)";
+  if (keyword === "type") return describeTypeError(error) ?? message;
   if (keyword === "minItems") return "must not be an empty list; use null to unset the key";
   return message;
+}
+
+function describeTypeError({ data, instancePath, params, parentSchema }: ErrorObject): string | undefined {
+  const type = [params["type"]]
+    .flat()
+    .filter((name) => name !== "null")
+    .join();
+  if (type === "array") return 'must be a list; start each entry with "- "';
+  if (type === "string" && (typeof data === "number" || typeof data === "boolean"))
+    return "must be a string; put the value in quotes";
+  if (type !== "object") return undefined;
+  // An export may have no example of the entries that have required keys, such as waivers.
+  const required: readonly string[] | undefined =
+    instancePath === "" ? undefined : parentSchema?.["required"];
+  return required === undefined
+    ? "must be a mapping (see `ovn-icctl export` for an example)"
+    : `must be a mapping with the keys ${required.join(", ")}`;
 }

@@ -8,11 +8,14 @@
 import type { Refusal } from "#analysis/doctor/index";
 import { joinKey, memoizeByIdentity } from "#core/model/index";
 import { groupByKeys } from "#core/util/group-by";
+import { getOrCreate } from "#core/util/maps";
+import { summarizeNames } from "#core/util/summarize-names";
 import type { RoutingDomain, RoutingDomainMember } from "#deployment/domains/routing-domains";
 import { findRoutingDomain } from "#deployment/domains/routing-domains";
 import { isHub } from "#deployment/domains/shared-transits";
 import { listRouterOwners } from "#deployment/domains/tenant-intent";
 import type { DeploymentState } from "#deployment/state/deployment-state";
+import type { WaiverSigners } from "../pipeline/index.ts";
 import { findRouter } from "./existing-ports.ts";
 import type { Manifest } from "./manifest.ts";
 import { getManifestName, listAttachedSwitches } from "./manifest.ts";
@@ -31,19 +34,20 @@ interface ChangedManifest {
   readonly listedZones: readonly string[];
 }
 
-/** Returns a function that lists the signers of a refusal. The list is empty if no manifest can waive it. */
+/** Returns a function that finds the signers of a refusal, or the reason why no manifest can waive it. */
 export function createSignerFinder(
   deployment: DeploymentState,
   manifests: readonly Manifest[],
   changes: ReadonlyMap<string, ManifestChange>,
-): (refusal: Refusal) => string[] {
+): (refusal: Refusal) => WaiverSigners {
   const findPlace = (member: RoutingDomainMember): Place =>
     findRoutingDomain(deployment, member) ?? getMemberKey(member);
-  const listedKeys = new Set<string>();
+  /** The names of the manifests that list a member, by its key. */
+  const listers = new Map<string, string[]>();
   const changed = manifests.flatMap((manifest): ChangedManifest[] => {
     const name = getManifestName(manifest);
     const listed = listMembers(deployment, manifest);
-    for (const member of listed) listedKeys.add(getMemberKey(member));
+    for (const member of listed) getOrCreate(listers, getMemberKey(member), () => []).push(name);
     const change = changes.get(name);
     if (change === undefined) return [];
     const members = [...listed, ...change.members];
@@ -72,17 +76,16 @@ export function createSignerFinder(
     return changed.filter((manifest) => manifest.isShared || found.has(manifest));
   };
 
-  const concerns = (manifest: ChangedManifest, { zone, subjects: { members = [] } = {} }: Refusal) => {
+  /** Returns the routers and transits that entitle a manifest to waive a refusal, and the manifests that have them. */
+  const findClaims = ({ subjects: { members = [] } = {} }: Refusal) => {
     const routers = members.filter((member) => member.kind === "router");
     // A hub is a switch of all its tenants, and does not entitle one of them to accept harm to another's router.
     const named = members.filter(
       (member) => member.kind === "router" || routers.length === 0 || !isHub(deployment, member.name),
     );
-    if (named.some((member) => manifest.members.has(getMemberKey(member)))) return true;
+    const keys = named.map(getMemberKey);
     const owners = routers.flatMap((router) => listRouterOwners(deployment, router));
-    if (owners.includes(manifest.name)) return true;
-    const isClaimed = owners.length > 0 || named.some((member) => listedKeys.has(getMemberKey(member)));
-    return !isClaimed && zone !== null && hasZone(manifest, zone);
+    return { keys, claimants: new Set([...owners, ...keys.flatMap((key) => listers.get(key) ?? [])]) };
   };
 
   return (refusal) => {
@@ -91,12 +94,48 @@ export function createSignerFinder(
       const { name, zone } = parseAssertionOwner(owner);
       return changed.find((own) => own.name === name && (zone === undefined || hasZone(own, zone)));
     });
-    if (!named.every((manifest) => manifest !== undefined)) return [];
+    if (!named.every((manifest) => manifest !== undefined)) {
+      const names = formatManifests(stored.filter((_, index) => named[index] === undefined));
+      const obstacle =
+        members.length > 0
+          ? `the assertion belongs to ${names}; if the change is intended, edit or remove the assertion there`
+          : `this plan does not change ${names}; run the command once with the waiver as an option`;
+      return { manifests: [], obstacle };
+    }
     // Any change can depend on a zone as a whole.
     const causes = members.length > 0 ? listPossibleCauses(members) : named.length > 0 ? [] : changed;
-    if (named.length === 0 && !causes.some((manifest) => concerns(manifest, refusal))) return [];
-    return [...new Set([...named, ...causes].map(({ name }) => name))];
+    const { zone } = refusal;
+    const { keys, claimants } = findClaims(refusal);
+    const isConcerned = (manifest: ChangedManifest) =>
+      keys.some((key) => manifest.members.has(key)) ||
+      claimants.has(manifest.name) ||
+      (claimants.size === 0 && zone !== null && hasZone(manifest, zone));
+    if (named.length === 0 && !causes.some(isConcerned))
+      return { manifests: [], obstacle: describeUnrelatedRefusal([...claimants], keys.length > 0, zone) };
+    return { manifests: [...new Set([...named, ...causes].map(({ name }) => name))] };
   };
+}
+
+/** Formats a phrase such as `manifests "red", "blue"`, which is empty without names. */
+export function formatManifests(names: readonly string[]): string {
+  return summarizeNames(
+    "manifest",
+    names.map((name) => `"${name}"`),
+  ).join("");
+}
+
+/** Explains a refusal that concerns none of the changed manifests. `claimants` have its routers and transits. */
+function describeUnrelatedRefusal(
+  claimants: readonly string[],
+  hasMembers: boolean,
+  zone: string | null,
+): string {
+  const once = "run the command once with the waiver as an option";
+  if (claimants.length > 0)
+    return `it concerns only ${formatManifests(claimants)}, which this plan does not change; make the change ${claimants.length === 1 ? "there" : "in one of them"}, or ${once}`;
+  if (hasMembers)
+    return `no manifest lists the routers or switches that it concerns; list one of them in the changed manifest, or ${once}`;
+  return `it concerns ${zone === null ? "no manifest" : `zone ${zone}, which no changed manifest uses`}; ${once}`;
 }
 
 /** Lists the transits that a manifest lists or attaches to, and its routers in the readable zones. */

@@ -6,7 +6,7 @@ export type { ChangeDriver } from "./execute-change.ts";
 export { executeChange } from "./execute-change.ts";
 export type { PlanningSession } from "./plan/assumed-edits.ts";
 export { assumeEdits } from "./plan/assumed-edits.ts";
-export type { ChangeRequest, ChangeScope, Detachment, PlanStep } from "./plan/change.ts";
+export type { ChangeRequest, ChangeScope, Detachment, PlanStep, WaiverSigners } from "./plan/change.ts";
 export type { PathImpact } from "./plan/path-effects.ts";
 export { planChange } from "./plan/plan-change.ts";
 export { listPortBindings } from "./plan/port-moves.ts";

@@ -202,6 +202,12 @@ const VERDICTS = {
   "rolled-back": "Rolled back, because the change did not take effect in time",
 } as const;
 
+/** The verdicts of an empty plan whose findings need not result from an earlier change. */
+const UNCHANGED_VERDICTS: Partial<Record<Verification["result"], string>> = {
+  failed: "The configured ports have errors",
+  incomplete: "Manual steps remain",
+};
+
 /**
  * Formats the verification result. If the change has been verified, the output lists only the effects that
  * were not in the plan.
@@ -216,8 +222,7 @@ export function formatVerification(
   const isUnchanged = status === "unchanged";
   if (isUnchanged && findings.length === 0) return "";
   const earlier = `An earlier change is not fully ${result === "unverified" ? "verified" : "in effect"}`;
-  const unchanged = result === "failed" ? "The configured ports have errors" : earlier;
-  const verdict = isUnchanged ? unchanged : VERDICTS[result];
+  const verdict = isUnchanged ? (UNCHANGED_VERDICTS[result] ?? earlier) : VERDICTS[result];
   const isWarning = result === "unverified" || result === "scheduled";
   const style = result === "verified" ? palette.healthy : isWarning ? palette.warning : palette.failed;
   const planned = new Set(plan.impact.map((effect) => JSON.stringify(effect)));

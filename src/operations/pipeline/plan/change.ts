@@ -97,17 +97,25 @@ export interface GatewayDrainRequest {
   readonly awaitedPorts?: readonly string[];
 }
 
+/** The manifests that must all have the waiver of a refusal. */
+export interface WaiverSigners {
+  /** Empty if no manifest can waive the refusal. */
+  readonly manifests: readonly string[];
+  /** Why `manifests` is empty, and what to do instead. */
+  readonly obstacle?: string;
+}
+
 /** The waivers that the manifests of a request list. */
 export interface DeclaredWaivers {
   /** The entries that have not expired. */
   readonly entries: readonly Waiver[];
-  /** Returns a function that lists the manifests that must all have the waiver of a refusal; none if they cannot. */
+  /** Returns a function that finds the signers of a refusal. */
   createSignerFinder(
     deployment: DeploymentState,
     steps: readonly PlanStep[],
-  ): (refusal: Refusal) => readonly string[];
+  ): (refusal: Refusal) => WaiverSigners;
   /** Returns the entry that some manifests lack, or without manifests the reason why no entry can help. */
-  suggest(identity: string, manifests: readonly string[]): Hint;
+  suggest(identity: string, missing: WaiverSigners): Hint;
 }
 
 /** The change that a command requests. */

@@ -5,7 +5,7 @@ import { groupByKeys } from "#core/util/group-by";
 import { findClosestMatch } from "#core/util/nearest";
 import type { Hint, Problem } from "#core/util/problem";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import type { DeclaredWaivers, PlanStep } from "./change.ts";
+import type { DeclaredWaivers, PlanStep, WaiverSigners } from "./change.ts";
 import type { Waiver } from "./waivers.ts";
 import { getZoneWaiver, isCompleteIdentity, listAcceptingReasons, listWaivedZones } from "./waivers.ts";
 
@@ -20,7 +20,7 @@ export class PlanWaivers {
   /** The identities of the refusals that were not waived. */
   readonly #refused = new Set<string>();
   /** Created on demand, because most plans have no refusal. */
-  #findSigners: ((refusal: Refusal) => readonly string[]) | undefined;
+  #findSigners: ((refusal: Refusal) => WaiverSigners) | undefined;
 
   constructor(
     deployment: DeploymentState,
@@ -81,7 +81,9 @@ export class PlanWaivers {
         const meant = findClosestMatch(identity, [...this.#refused]);
         const hints = [
           ...(meant === undefined ? [] : [`a similar error has the identity ${meant}`]),
-          ...(manifest === null ? [] : ["remove the entry once its change has been applied"]),
+          ...(manifest === null || meant !== undefined
+            ? []
+            : ["remove the entry once its change has been applied"]),
         ];
         return { zone: null, text: `${subject}: no error of this plan has that identity`, hints };
       });
@@ -92,18 +94,18 @@ export class PlanWaivers {
     const given = candidates.filter(({ manifest }) => manifest === null);
     if (given.length === candidates.length) return given;
     const { entries, missing } = this.#listSignatures(refusal);
-    return missing.length === 0 ? [...given, ...entries] : given;
+    return missing.manifests.length === 0 ? [...given, ...entries] : given;
   }
 
   /** Returns the entries of the manifests that must waive a refusal, and those manifests that have none. */
-  #listSignatures(refusal: Refusal): { entries: Waiver[]; missing: string[] } {
+  #listSignatures(refusal: Refusal): { entries: Waiver[]; missing: WaiverSigners } {
     const { waiver = "" } = refusal;
     this.#findSigners ??= this.#declared?.createSignerFinder(this.#deployment, this.#steps);
-    const signers = isCompleteIdentity(waiver) ? (this.#findSigners?.(refusal) ?? []) : [];
+    const signers = (isCompleteIdentity(waiver) && this.#findSigners?.(refusal)) || { manifests: [] };
     const byManifest = groupByKeys(this.#byIdentity.get(waiver) ?? [], ({ manifest }) => [manifest]);
     return {
-      entries: signers.flatMap((signer) => byManifest.get(signer) ?? []),
-      missing: signers.filter((signer) => !byManifest.has(signer)),
+      entries: signers.manifests.flatMap((signer) => byManifest.get(signer) ?? []),
+      missing: { ...signers, manifests: signers.manifests.filter((signer) => !byManifest.has(signer)) },
     };
   }
 }

@@ -112,6 +112,18 @@ test("the entry of a refusal waives it, and does not change the digest", async (
   expect(waived).toMatchObject({ refusal: null, digest: refused.digest });
   expect(waived.waivers).toEqual([{ ...entry, identity: JOIN, manifest: "red" }]);
   expect(Object.keys(waived.domainJoins[0] ?? {})).toEqual(["kind", "domains", "text", "waiver"]);
+  // The entry still has the suggested reason.
+  expect(waived.warnings.filter(({ text }) => text.startsWith(`waiver ${JOIN}`))).toHaveLength(1);
+});
+
+test("the refusal of a third manifest's join names the manifests that could waive it", async () => {
+  await reset();
+  const ports = { transit_switches: { link: null } };
+  const zones = { az1: { routers: { red: ports } }, az2: { routers: { blue: ports } } };
+  const { refusal } = await plan([RED, BLUE, allow({ version: 1, name: "link", ...ports, zones }, JOIN)]);
+  const hint = refusal?.find((line) => line.includes('"red"'));
+  expect(hint).toContain('"blue"');
+  expect(hint).not.toContain("{identity");
 });
 
 test.each<[string, Manifest[], string[]]>([
@@ -169,6 +181,7 @@ test.each<[string, string[], boolean]>([
   const red = assert(tenant("red", { "ts-red": { options: { "ic-route-filter-learn": "192.0.2.0/24" } } }));
   const error = (await plan([red, assert(BLUE)])).errors.find(({ code }) => code === "IC0651");
   expect(String(error?.hints?.at(-1)).includes("{identity")).toBe(isWaived);
+  expect(error?.hints?.at(-1)).toContain(`manifest "${owners.at(-1)}"`);
   const both = [red, assert(BLUE)].map((manifest) => allow(manifest, error?.waiver ?? ""));
   expect(listSigners(await plan(both))).toEqual(isWaived ? ["red"] : []);
 });

@@ -10,7 +10,9 @@ test.each<[object, unknown]>([
   [{ zone: {} }, '[zone]: unknown key "zone"; did you mean "zones"?'],
   [{ zones: { "a/b~c": { colour: 1 } } }, '[zones a/b~c colour]: zones.a/b~c: unknown key "colour"'],
   [{ zones: [] }, "[zones]: zones: must be a mapping (see `ovn-icctl export` for an example)"],
-  [{ name: 1 }, "[name]: name: must be string"],
+  [{ name: 1 }, "[name]: name: must be a string; put the value in quotes"],
+  [{ allow: {} }, expect.stringMatching(/^\[allow\]: allow: must be a list/)],
+  [{ allow: ["IC0215:az1"] }, expect.stringMatching(/keys identity, reason, until$/)],
   [
     { options: { key: [] } },
     "[options key]: options.key: must not be an empty list; use null to unset the key",
@@ -26,6 +28,10 @@ test.each<[object, unknown]>([
   ],
 ])("a manifest with %j is rejected with the location and the reason", (sections, message) => {
   expect(() => parse(sections)).toThrow(expect.objectContaining({ code: "invalid-argument", message }));
+});
+
+test("allow can stay after its last entry is removed", () => {
+  expect(parse({ allow: null })).toEqual({ version: 1, allow: null });
 });
 
 test("an error of the whole manifest has no path", () => {

@@ -199,9 +199,9 @@ test("only the manifest of a router can waive the loss of its traffic", async ()
     (name): Manifest => ({ version: 1, name, zones: { az1: { routers: { [name]: null } } } }),
   );
   const listSigners = (changed: string) =>
-    errors.flatMap(
-      createSignerFinder(state, manifests, new Map([[changed, { members: [], isShared: false }]])),
-    );
+    errors
+      .map(createSignerFinder(state, manifests, new Map([[changed, { members: [], isShared: false }]])))
+      .flatMap((signers) => signers.manifests);
   expect(["lre", "lr1"].map(listSigners)).toEqual([["lre"], []]);
 });
 
