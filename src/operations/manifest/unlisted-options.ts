@@ -43,7 +43,7 @@ export function findRouterOptions(context: DriftContext): Drift[] {
             // Listing comes first, because the removal of a filter can join tenants.
             hints: [
               `to keep it, list it under the router's "options" in ${describeEntry(context, [manifest, "zones", zone, "routers", row.name])}`,
-              "to remove it, list it there with the value null",
+              "to remove it, list it there with the value null; it returns if you delete that line",
             ],
           }),
         ),

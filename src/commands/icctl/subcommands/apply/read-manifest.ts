@@ -53,6 +53,9 @@ function listManifestFiles(path: string): string[] {
 async function readManifestFile(file: string) {
   const documents = parseYamlDocuments(await readInputText(file, INPUT_LIMITS.manifest), file);
   // A template that has failed can leave an empty file.
-  if (documents.length === 0) throw new CommandError(`${nameInputFile(file)}: contains no manifest`);
+  if (documents.length === 0)
+    throw new CommandError(`${nameInputFile(file)}: contains no manifest`, {
+      hints: ["to remove all objects of a manifest, keep its version and name"],
+    });
   return documents.map(({ value, locate }) => ({ manifest: parseManifest(value, locate), locate }));
 }
