@@ -59,7 +59,7 @@ async function createDeployment() {
   /** Exports and adopts the deployment, checks that only owners change, and returns the manifests. */
   const adopt = async () => {
     const [before, manifests] = [exportManifest(deployment.state), exportManifests(deployment.state)];
-    const directory = { prune: true, reportOtherOwners: true };
+    const directory = { prune: true, reportOtherOwners: true, allow: [] };
     expect(await apply(manifests, { ...directory, adopt: true })).toMatchObject({
       errors: [],
       plan: { impact: [], paths: [], domainJoins: [] },
