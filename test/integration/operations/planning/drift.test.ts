@@ -13,6 +13,7 @@ import {
   addIc,
   addSwitchPorts,
   combine,
+  forgetRoutes,
   setRouterPort,
   setSwitchPort,
 } from "#test/harness/analysis/fixture-mutations";
@@ -447,6 +448,12 @@ test.each<[string, Assertion, Manifest | Manifest[], ApplyManifestOptions, strin
   expect(
     await listDrift(await createDeployment(OWNED, addNetworks, store(stored)), manifest, options),
   ).toEqual(drift);
+});
+
+test("a plan does not count as the repair of an assertion that waits for a controller", async () => {
+  const deployment = (await createDeployment()).reset(OWNED, addNetworks, store(REACH), forgetRoutes);
+  const other: Manifest = { version: 1, transit_switches: { ts2: null } };
+  expect(await listDrift(deployment, [asserting([REACH]), other], DIRECTORY)).toEqual(VIOLATED);
 });
 
 const PRUNE = { ...DIRECTORY, prune: true };

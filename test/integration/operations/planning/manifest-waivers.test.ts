@@ -67,6 +67,12 @@ const JOINING_RED: Manifest = {
     az1: { routers: { ...RED.zones?.["az1"]?.routers, blue: { transit_switches: { "ts-red": null } } } },
   },
 };
+/** Changes a setting on which every tenant can depend. */
+const ZONE_WIDE: Manifest = {
+  version: 1,
+  name: "base",
+  zones: { az1: { options: { "ic-route-denylist": "192.0.2.0/24" } } },
+};
 
 let deployment: PlannedDeployment;
 let initial: DeploymentState | undefined;
@@ -133,6 +139,7 @@ test.each<[string, Manifest[], string[]]>([
   ["one of two changed tenants", [allow(JOINING_RED, JOIN), edit("blue"), GREEN], []],
   ["both changed tenants", [allow(JOINING_RED, JOIN), allow(edit("blue"), JOIN), GREEN], ["red", "blue"]],
   ["its cause, next to an unrelated change", [allow(JOINING_RED, JOIN), BLUE, edit("green")], ["red"]],
+  ["its cause, next to a change of a zone's options", [allow(JOINING_RED, JOIN), BLUE, ZONE_WIDE], []],
   ["its cause, after the last day", [allow(JOINING_RED, JOIN, getDay(-1)), BLUE, GREEN], []],
 ])("the waiver of a join in %s", async (_, manifests, signers) => {
   await reset();

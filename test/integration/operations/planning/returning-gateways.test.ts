@@ -155,6 +155,21 @@ test.each([false, true])(
   },
 );
 
+test("a port does not return to a group that has lost all its gateways", async () => {
+  const { deployment, apply, getGateways, getGroup } = await createDeployment(assignGroup);
+  await apply(onTs1(MOVED));
+  await deployment.edit(...Object.keys(EARLIER).map(demote));
+  await apply(onTs1({}));
+  expect([getGateways(), getGroup()]).toEqual([{ gw4: 20 }, undefined]);
+});
+
+test("only the manifest that has changed the members of a group restores them", async () => {
+  const { apply } = await createDeployment(assignGroup);
+  await apply({ ...EMPTY, zones: { az1: { ha_chassis_groups: { group1: { gw4: 5 } } } } });
+  expect((await apply({ version: 1, name: "blue" })).targets).toEqual([]);
+  expect((await apply(EMPTY)).targets).toEqual(["az1.nb"]);
+});
+
 test.each<[string, Manifest, ApplyManifestOptions]>([
   ["omits it", EMPTY, {}],
   ["is deleted", EMPTY, { delete: true }],
