@@ -33,6 +33,7 @@ export {
   toChangeProblem,
 } from "./diagnose-change.ts";
 export { ZoneDryRuns } from "./dry-run/zone-dry-run.ts";
+export { getStoredAssertionKey } from "./facts/routes/assertion-findings.ts";
 export { findIdentityCode, formatIdentity } from "./identity/identity.ts";
 export type { DoctorCheck, StatusStage } from "./model/check.ts";
 export { CHECK_GROUPS, getAssertionKind } from "./model/check.ts";

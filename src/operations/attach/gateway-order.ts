@@ -3,7 +3,7 @@
  * one zone and transit switch that are active on different gateways.
  */
 
-import { compareGateways, getConfiguredPriority, resolvePortGateways } from "#core/model/gateways/gateways";
+import { listConfiguredOrder, resolvePortGateways } from "#core/model/gateways/gateways";
 import type { GatewayPriority } from "#core/model/index";
 import { hasGatewayChassis, joinKey } from "#core/model/index";
 import type { DatabaseEdit } from "#core/model/tables/database-edit";
@@ -99,10 +99,7 @@ function listLocalPorts(
   return listLocalRouterPorts(view, transitSwitch).flatMap((port) => {
     const uuid = view.nbIndexes.routerByPort.get(port._uuid)?._uuid;
     const { pinnedTo, candidates } = resolvePortGateways(view, port);
-    const configured = candidates
-      .map(({ chassis, row }) => ({ chassis, priority: getConfiguredPriority(row) }))
-      .sort(compareGateways)
-      .map(({ chassis }) => chassis);
+    const configured = listConfiguredOrder(candidates);
     const order = (pinnedTo === null ? configured : [pinnedTo]).filter((name) =>
       gateways.some(({ chassis }) => chassis === name),
     );

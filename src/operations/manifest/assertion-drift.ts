@@ -1,5 +1,6 @@
 /** Finds the stored assertions of manifests that do not hold, and that a change does not repair. */
 
+import { getStoredAssertionKey } from "#analysis/doctor/index";
 import type { AssertionResult } from "#analysis/reachability/index";
 import {
   describeAssertionResult,
@@ -7,10 +8,8 @@ import {
   isProved,
   listAssertedZones,
 } from "#analysis/reachability/index";
-import { joinKey } from "#core/model/index";
 import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import type { Assertion } from "#core/model/transit/assertions";
-import { describeAssertion } from "#core/model/transit/assertions";
 import { suggestArgv } from "#core/util/suggested-commands";
 import { restrictToDomains } from "#deployment/scope/select-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
@@ -62,7 +61,7 @@ export async function findAssertionDrift(
 }
 
 function identify(transitSwitch: string, assertion: Assertion): string {
-  return joinKey(transitSwitch, describeAssertion(assertion));
+  return JSON.stringify(getStoredAssertionKey(transitSwitch, assertion));
 }
 
 /** An assertion that depends on a peer is never decided here, so like the ports of a peer it does not count. */

@@ -2,6 +2,8 @@
  * Applies the rule of map keys to whole columns: the first change saves the earlier value in an ownership record, and
  * the value returns when the manifest no longer lists the column.
  */
+
+import { getMap } from "#core/model/tables/map-column";
 import { OWNERSHIP_RECORD_PREFIX, parseOwnershipRecord } from "#core/model/tables/ownership-keys";
 import type { ManifestLocation } from "./location.ts";
 import type { AnyTransaction, LocatedRow } from "./ownership.ts";
@@ -29,9 +31,8 @@ export function findColumnRecord(
   row: Readonly<Record<string, unknown>> | undefined,
   column: string,
 ): ColumnRecord | undefined {
-  const records = row?.[getRecordColumn(table)];
-  const text: unknown = records instanceof Map ? records.get(OWNERSHIP_RECORD_PREFIX + column) : undefined;
-  if (typeof text !== "string") return undefined;
+  const text = getMap(row, getRecordColumn(table)).get(OWNERSHIP_RECORD_PREFIX + column);
+  if (text === undefined) return undefined;
   const { owner, earlierValue = "" } = parseOwnershipRecord(text);
   return { owner, earlierValue };
 }

@@ -1,5 +1,6 @@
 /** Chooses the manifest that lists each object of a divided export: its *home*. */
 
+import { getMap } from "#core/model/tables/map-column";
 import { parseOwnershipRecord, parseRecordKey } from "#core/model/tables/ownership-keys";
 import { DEFAULT_MANIFEST_NAME } from "#core/schema/keys/index";
 import type { LogicalRouter } from "#core/schema/nb";
@@ -25,8 +26,7 @@ type Unit = Tenant | string;
 
 /** Returns the owner of a row. A manifest that has only changed the row counts too, because it lists the row. */
 export function findManager(table: string, row: Readonly<Record<string, unknown>>): string | undefined {
-  const records: unknown = row[getRecordColumn(table)];
-  const owners = [...(records instanceof Map ? records : [])].flatMap(([key, record]) =>
+  const owners = [...getMap(row, getRecordColumn(table))].flatMap(([key, record]) =>
     parseRecordKey(key) === undefined ? [] : parseOwnershipRecord(record).owner,
   );
   return getCreator(table, row) ?? owners.sort(compareNatural)[0];

@@ -1,10 +1,9 @@
 /** Finds the drift of the ports, routers and zones that manifests list. */
 
 import {
-  compareGateways,
   FIRST_GATEWAY_PRIORITY,
-  getConfiguredPriority,
   listAssignedGateways,
+  listConfiguredOrder,
 } from "#core/model/gateways/gateways";
 import type { GatewayPriority, ZoneView } from "#core/model/index";
 import {
@@ -19,6 +18,7 @@ import type { Hint, Problem } from "#core/util/problem";
 import { suggestArgv } from "#core/util/suggested-commands";
 import { summarizeNames } from "#core/util/summarize-names";
 import { isLoaded, isPeer } from "#deployment/state/deployment-state";
+import { listsGateways } from "./apply-gateways.ts";
 import type { DesiredAttachment } from "./apply-zone.ts";
 import { locateAttachment } from "./apply-zone.ts";
 import { selectChosenGateways } from "./chosen-gateways.ts";
@@ -161,12 +161,8 @@ function findLostGateways(port: ListedPort, view: ZoneView, gateways: readonly G
   const { owner: manifest, spec } = attachment;
   const current = listAssignedGateways(view, routerPort);
   // The plan itself sets the gateways that the manifest lists, and chooses again for a port without any.
-  if (spec.gateway_chassis !== undefined || spec.ha_chassis_group !== undefined || current.length === 0)
-    return [];
-  const names = current
-    .map(({ chassis, row }) => ({ chassis, priority: getConfiguredPriority(row) }))
-    .sort(compareGateways)
-    .map(({ chassis }) => chassis);
+  if (listsGateways(spec) || current.length === 0) return [];
+  const names = listConfiguredOrder(current);
   const lost = selectChosenGateways(routerPort, gateways).filter((name) => !names.includes(name));
   if (lost.length === 0) return [];
   // The lost gateways come back as standbys, so that the repair moves no traffic.

@@ -1,8 +1,9 @@
 /** Attributes the changed rows of a plan to the manifests that change them. */
 
-import type { AnyRow, Change } from "ovsdb-client-ts";
+import type { Change } from "ovsdb-client-ts";
 import type { ZoneView } from "#core/model/index";
 import { joinKey } from "#core/model/index";
+import { getMap } from "#core/model/tables/map-column";
 import { groupByKeys } from "#core/util/group-by";
 import { getOrCreate } from "#core/util/maps";
 import type { RoutingDomainMember } from "#deployment/domains/routing-domains";
@@ -139,11 +140,9 @@ function listChangedObjects(
 
 /** Lists the owners of the changed keys and assertions of a row, and the creator of an inserted or deleted row. */
 function listKeyOwners({ table, old, new: now }: Change): string[] {
-  const readMap = (row: AnyRow | null, column: string): ReadonlyMap<unknown, unknown> =>
-    row?.[column] instanceof Map ? row[column] : new Map();
   const changed = new Set(
     Object.keys({ ...old, ...now }).flatMap((column) => {
-      const [before, after] = [readMap(old, column), readMap(now, column)];
+      const [before, after] = [getMap(old, column), getMap(now, column)];
       return [...before.keys(), ...after.keys()]
         .filter((key) => before.get(key) !== after.get(key))
         .flatMap((key) => [String(key), formatRecordKey(column, String(key))]);
@@ -152,7 +151,7 @@ function listKeyOwners({ table, old, new: now }: Change): string[] {
   const recordColumn = getRecordColumn(table);
   const list = (isSelected: (key: string) => boolean) =>
     [old, now].flatMap((row) => {
-      const records = [...readMap(row, recordColumn)].filter(([key]) => isSelected(String(key)));
+      const records = [...getMap(row, recordColumn)].filter(([key]) => isSelected(key));
       return listOwners(table, { [recordColumn]: new Map(records) });
     });
   const owners = list((key) => changed.has(key));

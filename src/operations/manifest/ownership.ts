@@ -8,6 +8,7 @@ import type { OvsSchema, Transaction, Uuid } from "ovsdb-client-ts";
 import { groupByKeys, isDrained } from "#core/model/index";
 import { holdsSecret } from "#core/model/secrets/map-values";
 import { ConflictError } from "#core/model/tables/database-edit";
+import { getMap } from "#core/model/tables/map-column";
 import {
   isOwnershipKey,
   OWNERSHIP_RECORD_PREFIX,
@@ -88,12 +89,12 @@ export function getRecordColumn(table: string): string {
 
 /** Returns the name of the manifest that created or adopted a row, or undefined if no manifest did. */
 export function getCreator(table: string, row: Readonly<Record<string, unknown>>): string | undefined {
-  return toMap(row[getRecordColumn(table)]).get(CREATOR_KEY.name);
+  return getMap(row, getRecordColumn(table)).get(CREATOR_KEY.name);
 }
 
 /** Returns the names of the manifests that own a row or any of its keys. */
 export function listOwners(table: string, row: Readonly<Record<string, unknown>>): string[] {
-  return [...toMap(row[getRecordColumn(table)])].flatMap(([key, record]) => {
+  return [...getMap(row, getRecordColumn(table))].flatMap(([key, record]) => {
     if (key.startsWith(ASSERTIONS_KEY_PREFIX))
       return parseAssertionOwner(key.slice(ASSERTIONS_KEY_PREFIX.length)).name;
     return isOwnershipKey(key) ? parseOwnershipRecord(record).owner : [];
@@ -118,7 +119,7 @@ export function parseAssertionOwner(owner: string): { readonly name: string; rea
 
 /** Returns the name of the platform that has marked a row as its own, or undefined if none has. */
 export function findPlatform(row: Readonly<Record<string, unknown>>): string | undefined {
-  const ids = toMap(row["external_ids"]);
+  const ids = getMap(row, "external_ids");
   if (INCUS_MANAGED_KEY.getText({ external_ids: ids }) === "true") return "Incus";
   if (VENDOR_KEY.get({ external_ids: ids }) === "kube-ovn") return "kube-ovn";
   return [...ids.keys()].some((key) => key.startsWith("neutron:")) ? "Neutron" : undefined;
@@ -153,10 +154,10 @@ export function applyKeys(
   const row = txn.get(table, uuid);
   if (row === undefined) return;
   const recordColumn = getRecordColumn(table);
-  const records = new Map(toMap(row[recordColumn]));
+  const records = new Map(getMap(row, recordColumn));
   const isZoneOptions = (column: string) => table === "NB_Global" && column === "options";
   const write = (column: string, key: string, value: string | undefined): void => {
-    const current = toMap(row[column]);
+    const current = getMap(row, column);
     // A concurrent drain or another manifest must not change the row between the check and the commit.
     txn.verify(table, uuid, [column, recordColumn]);
     if (isZoneOptions(column) && key === ADVERTISE_OPTION.name && current.has(DRAINED_OPTION.name)) {
@@ -193,7 +194,7 @@ export function applyKeys(
         `cannot set ${subject}: manifests "${owner}" and "${conflict.owner}" have different values`,
         { code: "invalid-argument" },
       );
-    const current = isZoneOptions(column) ? getUndrainedOptions(toMap(row[column])) : toMap(row[column]);
+    const current = isZoneOptions(column) ? getUndrainedOptions(getMap(row, column)) : getMap(row, column);
     const oldValue = current.get(key);
     if (holder !== undefined && holder.owner !== owner) {
       if (isReleasing(holder.owner)) write(recordColumn, recordKey, formatRecord(owner, holder.earlierValue));
@@ -211,7 +212,7 @@ export function applyKeys(
     if (column === undefined || key === undefined) continue;
     const { owner: holder, earlierValue } = parseOwnershipRecord(record);
     if (!isReleasing(holder) || !(row[column] instanceof Map)) continue;
-    const value = toMap(row[column]).get(key);
+    const value = getMap(row, column).get(key);
     if (value === undefined || !holdsSecret(key, value)) write(column, key, earlierValue);
     else if (declarations.some(({ owner }) => owner === holder)) continue;
     write(recordColumn, recordKey, undefined);
@@ -263,7 +264,7 @@ export function adoptKeys(
   if (row === undefined) return;
   const recordColumn = getRecordColumn(table);
   for (const { owner, recordKey, value } of listEntries(declaration)) {
-    const record = toMap(row[recordColumn]).get(recordKey);
+    const record = getMap(row, recordColumn).get(recordKey);
     const holder = record === undefined ? undefined : parseOwnershipRecord(record);
     if (holder === undefined ? value === undefined : !takesOver || holder.owner === owner) continue;
     txn.verify(table, uuid, [recordColumn]);
@@ -297,8 +298,4 @@ export function formatRecord(owner: string, earlierValue: string | undefined): s
 /** Converts a manifest value to its database form. A list is joined with commas; null means "not set". */
 function formatKeyValue(value: KeyValue): string | undefined {
   return value === null ? undefined : [value].flat().join(",");
-}
-
-function toMap(value: unknown): ReadonlyMap<string, string> {
-  return value instanceof Map ? value : new Map();
 }

@@ -7,6 +7,7 @@
 import type { Uuid } from "ovsdb-client-ts";
 import { listAssertedZones } from "#analysis/reachability/index";
 import type { DatabaseEdit } from "#core/model/tables/database-edit";
+import { getMap } from "#core/model/tables/map-column";
 import { isOwnershipKey, parseOwnershipRecord } from "#core/model/tables/ownership-keys";
 import {
   ASSERTIONS_KEY_PREFIX,
@@ -165,10 +166,7 @@ function renameRow(
   selection: ZoneSelection,
 ): void {
   const column = getRecordColumn(table);
-  const read = (): ReadonlyMap<string, string> => {
-    const records = txn.get(table, uuid)?.[column];
-    return records instanceof Map ? records : new Map();
-  };
+  const read = () => getMap(txn.get(table, uuid), column);
   const write = (key: string, value: string | undefined): void => {
     txn.verify(table, uuid, [column]);
     if (value === undefined) txn.removeKey(table, uuid, column, key);

@@ -2,6 +2,7 @@
 
 import type { AnyRow } from "ovsdb-client-ts";
 import { compareGateways, getConfiguredPriority } from "#core/model/gateways/gateways";
+import { getMap } from "#core/model/tables/map-column";
 import {
   DRAIN_PRIORITY_KEY,
   ROUTER_PORT_OPTION,
@@ -13,7 +14,7 @@ import type { ObjectDetail } from "#core/sync/plan/index";
 import { getDefaultPortNames } from "../attach/port-names.ts";
 import { deriveMac } from "../ipam/address-pool.ts";
 import type { NetChanges, RowVersions } from "./net-changes.ts";
-import { getLatest, getMap, getName, getSet } from "./net-changes.ts";
+import { getLatest, getName, getSet } from "./net-changes.ts";
 import { compareValues } from "./records.ts";
 
 /** The tables of gateway rows, with the table and the column that refer to each. */

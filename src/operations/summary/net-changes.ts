@@ -1,6 +1,7 @@
 /** The combined effect of a plan's transactions on the rows of one database. */
 
 import type { AnyRow } from "ovsdb-client-ts";
+import { getMap } from "#core/model/tables/map-column";
 import { groupByKeys } from "#core/util/group-by";
 import { getOrCreate } from "#core/util/maps";
 import type { DescribedChange, EditStep } from "../pipeline/index.ts";
@@ -58,12 +59,6 @@ export class NetChanges {
       ...unchanged.map((row) => ({ table, uuid: row._uuid, old: row, new: row })),
     ];
   }
-}
-
-/** Returns a map column, which is empty if the row does not exist. */
-export function getMap(row: AnyRow | null | undefined, column: string): ReadonlyMap<string, string> {
-  const value: unknown = row?.[column];
-  return value instanceof Map ? value : new Map();
 }
 
 /** Returns a set of strings or references, which is empty if the row does not exist. */

@@ -1,6 +1,7 @@
 /** Describes the keys that `apply` stores for itself: owners and assertions. */
 
 import type { AnyRow } from "ovsdb-client-ts";
+import { getMap } from "#core/model/tables/map-column";
 import { isOwnershipKey, parseOwnershipRecord, parseRecordKey } from "#core/model/tables/ownership-keys";
 import {
   ASSERTIONS_KEY_PREFIX,
@@ -12,7 +13,7 @@ import type { ChangedObject, ObjectDetail } from "#core/sync/plan/index";
 import { groupByKeys } from "#core/util/group-by";
 import { getCreator, getRecordColumn } from "../manifest/ownership.ts";
 import type { RowVersions } from "./net-changes.ts";
-import { getMap, getName } from "./net-changes.ts";
+import { getName } from "./net-changes.ts";
 
 /** Checks whether a key records an owner, an earlier value or a choice of `apply`. */
 export function isRecordKey(table: string, column: string, key: string): boolean {

@@ -6,6 +6,7 @@
  */
 
 import { formatReservationKey, isReservationKey, joinKey } from "#core/model/index";
+import { getMap } from "#core/model/tables/map-column";
 import { SHARED_TRANSIT_KEY, SUBNET_KEY } from "#core/schema/keys/index";
 import type { ChangedObject, ObjectDetail, RowDescription } from "#core/sync/plan/index";
 import { isFilterChange, listRowDetails, splitLabel, toChangedObject } from "#core/sync/plan/index";
@@ -24,7 +25,7 @@ import {
   listStandardLabels,
 } from "./attachments.ts";
 import type { RowVersions } from "./net-changes.ts";
-import { getLatest, getMap, getName, getSet, NetChanges } from "./net-changes.ts";
+import { getLatest, getName, getSet, NetChanges } from "./net-changes.ts";
 import {
   describeAssertions,
   describeKeyOwners,

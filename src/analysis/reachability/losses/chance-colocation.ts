@@ -2,7 +2,7 @@
 
 import type { PathCause, PathCrossing } from "#analysis/paths/paths";
 import { findRedirectChassis } from "#core/model/gateways/chassis";
-import { compareGateways, getConfiguredPriority, listAssignedGateways } from "#core/model/gateways/gateways";
+import { listAssignedGateways, listConfiguredOrder } from "#core/model/gateways/gateways";
 import { findConnectedRouterPort } from "#deployment/ports/resolved-ports";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 
@@ -22,11 +22,10 @@ export function workedByChance(
     const view = before.loadedZones.get(zone)?.view;
     const routerPort = view && findConnectedRouterPort(view, port);
     if (view === undefined || routerPort === undefined) return {};
-    const [preferred] = listAssignedGateways(view, routerPort)
-      .filter(({ canClaim }) => canClaim)
-      .map(({ chassis, row }) => ({ chassis, priority: getConfiguredPriority(row) }))
-      .sort(compareGateways);
-    return { preferred: preferred?.chassis, active: findRedirectChassis(view, routerPort.name) };
+    const [preferred] = listConfiguredOrder(
+      listAssignedGateways(view, routerPort).filter(({ canClaim }) => canClaim),
+    );
+    return { preferred, active: findRedirectChassis(view, routerPort.name) };
   };
   return crossings.some(({ from, to }) => {
     const [first, second] = [locate(from), locate(to)];

@@ -101,6 +101,14 @@ export function outranksActive(own: GatewayCandidate, { active, candidates }: Po
   return outranks(withConfiguredPriority(own), withConfiguredPriority(current));
 }
 
+/** Lists the chassis in the order of preference that they would have if no gateway were drained. */
+export function listConfiguredOrder(candidates: readonly GatewayCandidate[]): string[] {
+  return candidates
+    .map(withConfiguredPriority)
+    .sort(compareGateways)
+    .map(({ chassis }) => chassis);
+}
+
 function withConfiguredPriority({ chassis, row }: GatewayCandidate): GatewayPriority {
   return { chassis, priority: getConfiguredPriority(row) };
 }
