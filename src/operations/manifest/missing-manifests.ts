@@ -1,5 +1,6 @@
 /** Reports the owners that have no file in a directory, such as a tenant whose file was deleted. */
 
+import { groupByKeys } from "#core/util/group-by";
 import { compareNatural } from "#core/util/natural-order";
 import { formatNameList } from "#core/util/summarize-names";
 import type { DeploymentState } from "#deployment/state/deployment-state";
@@ -7,7 +8,7 @@ import type { Verification } from "../pipeline/index.ts";
 import type { Drift } from "./drift.ts";
 import type { Manifest } from "./manifest.ts";
 import { getManifestName, isIgnoredOwner } from "./manifest.ts";
-import { listOwnedObjects, selectLiveTransits } from "./owned-objects.ts";
+import { isDefinedIn, listOwnedObjects, selectLiveTransits } from "./owned-objects.ts";
 import { listAllOwners } from "./tenant-rows.ts";
 
 /** Lists the owners of rows or keys that are neither a name nor a previous name of `manifests`, nor in `ignore_owners`. */
@@ -20,6 +21,9 @@ export function listMissingOwners(deployment: DeploymentState, manifests: readon
 
 /** Reports the missing owners. Their objects are never pruned, because their files can be in another repository. */
 export function findMissingManifests(deployment: DeploymentState, manifests: readonly Manifest[]): Drift[] {
+  const byTransit = groupByKeys(manifests, ({ transit_switches, transit_routers }) =>
+    Object.keys({ ...transit_switches, ...transit_routers }),
+  );
   return listMissingOwners(deployment, manifests).map((name) => ({
     kind: "missing-manifest",
     manifest: name,
@@ -28,10 +32,34 @@ export function findMissingManifests(deployment: DeploymentState, manifests: rea
     isLeading: true,
     text: `manifest "${name}" owns objects or settings, but has no file here; this plan does not remove them`,
     hints: [
+      ...suggestSuccessor(deployment, name, byTransit),
       ...listOwnerHints(deployment, name),
       "if the file is in another repository, add the name to ignore_owners in a manifest here",
     ],
   }));
+}
+
+/**
+ * Proposes `renamed_from` for the only manifest that lists all objects of an owner. A restore of IC-NB leaves this
+ * state if it undoes a rename: the transits have the old name, and the ports in the zones have the new one.
+ *
+ * @param byTransit the manifests, by the names of the transits that they list
+ */
+function suggestSuccessor(
+  deployment: DeploymentState,
+  owner: string,
+  byTransit: ReadonlyMap<string, readonly Manifest[]>,
+): string[] {
+  const objects = listOwnedObjects(deployment, owner);
+  const transit = objects.find(({ kind }) => kind === "switches" || kind === "routers");
+  const [manifest, other] = (byTransit.get(transit?.name ?? "") ?? []).filter((candidate) =>
+    objects.every((object) => isDefinedIn(object, candidate)),
+  );
+  if (manifest === undefined || other !== undefined) return [];
+  const name = getManifestName(manifest);
+  return listOwnedObjects(deployment, name).every((object) => object.isListedIn(manifest))
+    ? [`if "${owner}" is a previous name of manifest "${name}", set "renamed_from: ${owner}" in it`]
+    : [];
 }
 
 /** The file may have been renamed or deleted by mistake, so no hint deletes a transit that has ports. */
@@ -44,7 +72,7 @@ function listOwnerHints(deployment: DeploymentState, name: string): string[] {
     ];
   return [
     `to remove them, apply the directory with a file that has only ${JSON.stringify({ version: 1, name })}, and delete that file afterwards`,
-    // The rename of a manifest that owns objects causes an error, which has its own hint.
+    // Without objects, nothing shows which manifest has the new name.
     ...(objects.length === 0 ? [`if the manifest has a new name, set "renamed_from: ${name}" in it`] : []),
   ];
 }

@@ -1,6 +1,7 @@
 /** Lists the objects that the name of a manifest owns, and compares them with a manifest. */
 import { groupByKeys, listTransitSwitchPorts, memoizeByIdentity } from "#core/model/index";
 import type { DeploymentState } from "#deployment/state/deployment-state";
+import { hasOnlyAssertions } from "./apply-assertions.ts";
 import { TRANSIT_KINDS } from "./apply-ic.ts";
 import { listDesiredAttachments } from "./apply-zone.ts";
 import { listAttachedPorts } from "./existing-ports.ts";
@@ -26,6 +27,13 @@ export function listOwnedObjects(deployment: DeploymentState, owner: string): re
 const groupByOwner = memoizeByIdentity((deployment: DeploymentState) =>
   groupByKeys([...listIcObjects(deployment), ...listZoneObjects(deployment)], ({ owner }) => [owner]),
 );
+
+/** Like `isListedIn`, but an entry with only assertions does not count, because it merely refers to its switch. */
+export function isDefinedIn(object: OwnedObject, manifest: Manifest): boolean {
+  const isReference =
+    object.kind === "switches" && hasOnlyAssertions(manifest.transit_switches?.[object.name] ?? null);
+  return object.isListedIn(manifest) && !isReference;
+}
 
 /** Selects the names of the transit switches and transit routers that have a port in any zone. */
 export function selectLiveTransits(

@@ -2,14 +2,12 @@
 import type { Hint } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import { hasOnlyAssertions } from "./apply-assertions.ts";
 import { ForeignObjectError, ManifestError } from "./location.ts";
 import type { Manifest } from "./manifest.ts";
 import { getManifestName, isIgnoredOwner, listAttachedSwitches } from "./manifest.ts";
 import { listMissingOwners } from "./missing-manifests.ts";
 import { summarizeObjects } from "./obsolete-objects.ts";
-import type { OwnedObject } from "./owned-objects.ts";
-import { listOwnedObjects } from "./owned-objects.ts";
+import { isDefinedIn, listOwnedObjects } from "./owned-objects.ts";
 import { listAllOwners } from "./tenant-rows.ts";
 
 /**
@@ -65,7 +63,7 @@ export function requireDeclaredRenames(deployment: DeploymentState, manifests: r
   if (candidates.length === 0) return;
   for (const holder of missing) {
     const objects = listOwnedObjects(deployment, holder);
-    const manifest = candidates.find((other) => objects.every((object) => describes(other, object)));
+    const manifest = candidates.find((other) => objects.every((object) => isDefinedIn(object, other)));
     if (objects.length === 0 || manifest === undefined) continue;
     const name = getManifestName(manifest);
     throw new ForeignObjectError(
@@ -77,10 +75,4 @@ export function requireDeclaredRenames(deployment: DeploymentState, manifests: r
       ],
     );
   }
-}
-
-function describes(manifest: Manifest, object: OwnedObject): boolean {
-  const isReference =
-    object.kind === "switches" && hasOnlyAssertions(manifest.transit_switches?.[object.name] ?? null);
-  return object.isListedIn(manifest) && !isReference;
 }

@@ -275,12 +275,25 @@ test("a rename that gives two tenants one owner does not authorize their join", 
   expect(await getFailure(deployment, [HUB, merged])).toContain("(owners blue and red)");
 });
 
+test("the warning about an owner without a file proposes a rename that only the zones have", async () => {
+  const deployment = await createDeployment({ name: "old", transit_switches: { ts3: { shared: true } } });
+  const renamed = { ...BLUE, transit_switches: { ts3: { shared: true } } };
+  await apply(deployment, [
+    { name: "old", transit_switches: renamed.transit_switches },
+    { name: "blue", zones: BLUE.zones },
+  ]);
+  const { result } = await apply(deployment, renamed);
+  expect(result.drift.flatMap(({ hints }) => hints)[0]).toContain('"renamed_from: old"');
+  await apply(deployment, { ...renamed, renamed_from: "old" });
+  expect(listOwners(deployment)).toEqual(["blue"]);
+});
+
 test("the warning about an owner without a file does not suggest deleting a switch that has ports", async () => {
   const deployment = await createDeployment(BLUE, { name: "idle", transit_switches: { ts4: null } });
   const { plan } = await apply(deployment, { name: "main", options: {} });
   const getHints = (owner: string) =>
     plan.warnings.find(({ text }) => text.includes(`"${owner}"`))?.hints?.join();
   expect(getHints("blue")).toContain("restore its file, because ts3 still has ports");
-  expect(getHints("blue")).not.toContain("to remove");
+  expect(getHints("blue")).not.toMatch(/to remove|renamed_from/);
   expect(getHints("idle")).toContain("to remove");
 });
