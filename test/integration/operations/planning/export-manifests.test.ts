@@ -65,7 +65,7 @@ async function createDeployment() {
       plan: { impact: [], paths: [], domainJoins: [] },
     });
     expect(exportManifest(deployment.state)).toEqual(before);
-    expect(await apply(manifests, { ...directory, allow: [] })).toMatchObject({
+    expect(await apply(manifests, directory)).toMatchObject({
       targets: [],
       warnings: [],
       result: { drift: [] },
