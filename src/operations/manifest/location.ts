@@ -10,7 +10,7 @@ export type ManifestLocation = readonly [manifest: string, ...path: string[]];
 export type LocatedProblem = Refusal & { readonly location: ManifestLocation };
 
 export class ManifestError extends PreconditionError {
-  override readonly name = "ManifestError";
+  override readonly name: string = "ManifestError";
   readonly location: ManifestLocation;
 
   constructor(location: ManifestLocation, message: string, options: ProblemErrorOptions) {
@@ -21,6 +21,7 @@ export class ManifestError extends PreconditionError {
 
 /** Thrown if a manifest lists an object of another owner, which may be its own previous name. */
 export class ForeignObjectError extends ManifestError {
+  override readonly name = "ForeignObjectError";
   /** The owner of the object. */
   readonly holder: string;
 
