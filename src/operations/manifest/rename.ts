@@ -5,16 +5,12 @@
  * names. A database that already has the new name needs no edit, so a second run completes an interrupted rename.
  */
 import type { Uuid } from "ovsdb-client-ts";
+import { getStoredAssertionKey } from "#analysis/doctor/index";
 import { listAssertedZones } from "#analysis/reachability/index";
 import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import { getMap } from "#core/model/tables/map-column";
 import { isOwnershipKey, parseOwnershipRecord } from "#core/model/tables/ownership-keys";
-import {
-  ASSERTIONS_KEY_PREFIX,
-  describeAssertion,
-  listStoredAssertions,
-  parseAssertions,
-} from "#core/model/transit/assertions";
+import { ASSERTIONS_KEY_PREFIX, listStoredAssertions, parseAssertions } from "#core/model/transit/assertions";
 import { groupByKeys } from "#core/util/group-by";
 import { compareNatural } from "#core/util/natural-order";
 import type { Problem } from "#core/util/problem";
@@ -191,7 +187,7 @@ function renameRow(
       const key = ASSERTIONS_KEY_PREFIX + target;
       const all = [...parseAssertions(read().get(key) ?? "[]").assertions, ...moved];
       const value = JSON.stringify([
-        ...new Map(all.map((entry) => [describeAssertion(entry), entry])).values(),
+        ...new Map(all.map((entry) => [JSON.stringify(getStoredAssertionKey("", entry)), entry])).values(),
       ]);
       const { error } = parseAssertions(value);
       if (error !== null)

@@ -6,11 +6,14 @@ import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { ChangeSession, OpenDatabase } from "../session/session.ts";
 import { SimulatedDeployment } from "../simulate/simulated-deployment.ts";
 
-/** The part of a session from which edits are planned. */
-export type PlanningSession = Pick<
-  ChangeSession,
-  "live" | "deployment" | "refresh" | "icNb" | "openZone" | "requireZone" | "suggestGateways"
->;
+type PlanningMember =
+  "live" | "deployment" | "refresh" | "icNb" | "openZone" | "requireZone" | "suggestGateways";
+
+/**
+ * The part of a session from which edits are planned. `Extract` is needed because the published declarations omit the
+ * internal members.
+ */
+export type PlanningSession = Pick<ChangeSession, Extract<keyof ChangeSession, PlanningMember>>;
 
 /**
  * Returns a view of a session in which `edits` are applied to the deployment state and to each draft. `live`, and the
