@@ -18,7 +18,7 @@ import { probeLiveness } from "#deployment/probes/probe-liveness";
 import { LiveDeployment, needInterconnection } from "#deployment/reader/index";
 import type { DatabaseId } from "#deployment/state/database-id";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import type { LossFile } from "./loss-file.ts";
+import type { StateFile } from "./state-file.ts";
 
 /** The settings of a `HealthMonitor`. Durations are in milliseconds. */
 interface HealthMonitorOptions extends ConnectionLimits {
@@ -27,7 +27,7 @@ interface HealthMonitorOptions extends ConnectionLimits {
   /** Returns the current mutes. It is called once per interval. */
   readonly readMutes: () => readonly Mute[];
   /** Keeps the losses across a restart. Default: none. */
-  readonly lossFile?: LossFile | undefined;
+  readonly lossFile?: StateFile<LossRecords> | undefined;
 }
 
 /** The default pause between two runs of the liveness analysis. */
@@ -305,7 +305,7 @@ export class HealthMonitor {
     if (this.#storedLosses === "unread") {
       this.#storedLosses = "loading";
       const loaded = lossFile.load(this.#identity).then((records) => {
-        this.#storedLosses = records;
+        this.#storedLosses = records ?? "restored";
       });
       await waitAtMost(loaded, LOSS_FILE_TIMEOUTS_MS.load, signal);
     }

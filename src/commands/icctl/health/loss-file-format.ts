@@ -8,14 +8,16 @@ import { SavedState, selectRecords } from "#analysis/monitoring/index";
 import type { PathNetwork } from "#analysis/paths/paths";
 import { LOSS_GRADES } from "#analysis/paths/paths";
 import { is } from "#core/util/arguments";
+import { formatCountedNoun } from "#core/util/counted-noun";
 import type { Steps } from "#core/util/steps";
 import { markIgnoredZones } from "#deployment/scope/ignored-zones";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { readSnapshot, writeSnapshot } from "#deployment/state/snapshot";
+import type { StateFormat } from "./state-file.ts";
 
 const VERSION = 1;
 /** The maximum size of the file. */
-export const MAX_FILE_BYTES = 16 * 1024 * 1024;
+const MAX_FILE_BYTES = 16 * 1024 * 1024;
 /** Limits the memory for encoding and loading. Unlike a running monitor's baselines, loaded ones share no rows. */
 const MAX_ROWS = 200_000;
 const MAX_DECOMPRESSED_SNAPSHOT_BYTES = 256 * 1024 * 1024;
@@ -66,6 +68,25 @@ const STORED_LOSSES = is.object<StoredLosses>({
   baselines: is.required(is.array(BASELINE)),
   losses: is.required(is.array(LOSS)),
 });
+
+/** The loss file. It exists only while there are losses. */
+export const LOSS_FORMAT: StateFormat<LossRecords> = {
+  extension: "losses",
+  subject: "losses",
+  maxBytes: MAX_FILE_BYTES,
+  decode: decodeLosses,
+  async encode(records) {
+    if (records.losses.length === 0) return { text: null };
+    const { text, omitted } = await encodeLosses(records);
+    return {
+      text,
+      omitted: omitted === 0 ? undefined : `${formatCountedNoun(omitted, "set")} of lost paths`,
+    };
+  },
+  isSame: (left, right) =>
+    left.baselines.every((baseline, i) => baseline === right.baselines[i]) &&
+    JSON.stringify(left.losses) === JSON.stringify(right.losses),
+};
 
 /** A baseline does not change, so it is encoded only once. */
 const encodedBaselines = new WeakMap<SavedState, StoredBaseline>();

@@ -1,4 +1,4 @@
-/** The directory in which monitors keep their token and their losses. */
+/** The directory in which monitors keep their token and their state files. */
 import { homedir } from "node:os";
 import { isAbsolute, join } from "node:path";
 

@@ -4,7 +4,9 @@ import type { DeploymentOptions } from "#commands/icctl/databases/read-deploymen
 import { addDeploymentOptions } from "#commands/icctl/databases/read-deployment";
 import { followMuteFile } from "#commands/icctl/files/mute-file";
 import { DEFAULT_INTERVAL_SECONDS, HealthMonitor } from "#commands/icctl/health/health-monitor";
-import { LossFile } from "#commands/icctl/health/loss-file";
+import { LOSS_FORMAT } from "#commands/icctl/health/loss-file-format";
+import type { StateFormat } from "#commands/icctl/health/state-file";
+import { StateFile } from "#commands/icctl/health/state-file";
 import { getConnections } from "#commands/shared/databases/connections";
 import { selectDeployment } from "#commands/shared/databases/endpoints";
 import { CommandError, writeEscaped } from "#commands/shared/index";
@@ -53,7 +55,7 @@ async function runMonitor(options: MonitorOptions): Promise<number> {
     ...getConnections(),
     interval: toTimeoutMs(options.interval),
     readMutes: followMuteFile(options.config, log),
-    lossFile: selectLossFile(options.metricsListen),
+    lossFile: selectStateFile(LOSS_FORMAT, options.metricsListen),
   });
   const signals = new TerminationSignals();
   try {
@@ -67,9 +69,11 @@ async function runMonitor(options: MonitorOptions): Promise<number> {
 }
 
 /** With port 0, each start has another address, so no later monitor could identify the file as its own. */
-function selectLossFile(metricsListen: string): LossFile | undefined {
+function selectStateFile<T>(format: StateFormat<T>, metricsListen: string): StateFile<T> | undefined {
   const { host, port } = parseAddress(metricsListen);
-  return port === 0 ? undefined : new LossFile(`${host.includes(":") ? `[${host}]` : host}:${port}`, log);
+  return port === 0
+    ? undefined
+    : new StateFile(format, `${host.includes(":") ? `[${host}]` : host}:${port}`, log);
 }
 
 async function serve(

@@ -1,0 +1,194 @@
+/** Reads and atomically replaces a file of the state directory. A failure is logged, and never stops the monitor. */
+import { randomBytes } from "node:crypto";
+import { constants } from "node:fs";
+import { access, mkdir, open, readdir, rename, rm, writeFile } from "node:fs/promises";
+import { basename, dirname, join } from "node:path";
+import { describeErrno, getErrno } from "#core/util/system-error";
+import { getStateDirectory } from "./state-directory.ts";
+
+/** The minimum pause after a failed write. */
+const RETRY_DELAY_MS = 10_000;
+/** Follows the file's name in the name of a temporary file. */
+const TEMPORARY_SUFFIX = /^\.[0-9a-f]{16}\.tmp$/;
+
+/** The text of a state file. */
+export interface EncodedState {
+  /** null removes the file. */
+  readonly text: string | null;
+  /** The part of the content that exceeds the file's limits, such as `2 sets of lost paths`. */
+  readonly omitted?: string | undefined;
+}
+
+/** One kind of state file. */
+export interface StateFormat<T> {
+  /** The end of the file's name, without a dot. */
+  readonly extension: string;
+  /** The plural noun for the content in messages, such as `losses`. */
+  readonly subject: string;
+  /** A larger file is not read. */
+  readonly maxBytes: number;
+  /** @throws Error if the text is invalid */
+  decode(text: string): T | Promise<T>;
+  encode(content: T): EncodedState | Promise<EncodedState>;
+  /** Checks whether a write is unnecessary. Default: the contents are the same object. */
+  isSame?(left: T, right: T): boolean;
+}
+
+interface Version<T> {
+  readonly identity: string;
+  readonly content: T;
+}
+
+/**
+ * A file of the monitor on one listen address. Each IC-NB has its own file, and `identity` is its IC_NB_Global UUID.
+ * A process that is killed leaves either the old or the new content.
+ */
+export class StateFile<T> {
+  readonly #format: StateFormat<T>;
+  readonly #address: string;
+  readonly #log: (line: string) => void;
+  /** The identity of the file that was last read or written. */
+  #identity: string | null = null;
+  /** Whether that file exists and is valid. An unreadable file can be replaced, but is never only removed. */
+  #isValid = false;
+  /** The content that was last written. The first `save` always writes, and so converts a file of an older release. */
+  #written: Version<T> | null = null;
+  #wanted: Version<T> | null = null;
+  #writing = Promise.resolve();
+  #retryAt = 0;
+  /** The last problem that was logged, so that a lasting one is logged once. */
+  #problem = "";
+
+  /** @param address `HOST:PORT` */
+  constructor(format: StateFormat<T>, address: string, log: (line: string) => void) {
+    this.#format = format;
+    this.#address = address;
+    this.#log = log;
+  }
+
+  /**
+   * Reads the content of the previous run, and checks that the directory is writable. Returns null if the file is
+   * missing or cannot be used. `save` has no effect until this call has ended.
+   */
+  async load(identity: string): Promise<T | null> {
+    const { subject, maxBytes } = this.#format;
+    let file = "the state directory";
+    let content: T | null = null;
+    try {
+      file = this.#getPath(identity);
+      content = await this.#format.decode(await readOwnFile(file, maxBytes));
+      this.#log(`read the ${subject} in ${file}`);
+    } catch (error) {
+      if (!isMissing(error))
+        this.#log(`no memory of earlier ${subject}: cannot read ${file}: ${describeErrno(error)}`);
+    }
+    try {
+      await prepareDirectory();
+      await removeTemporaryFiles(file);
+    } catch (error) {
+      this.#reportWriteError(error);
+    }
+    this.#identity = identity;
+    this.#isValid = content !== null;
+    return content;
+  }
+
+  /** Updates the file in the background. Only the latest content is written, and it must not change afterwards. */
+  save(identity: string, content: T): void {
+    if (this.#identity === null) return;
+    this.#wanted = { identity, content };
+    if (performance.now() >= this.#retryAt) void this.flush();
+  }
+
+  /** Resolves when the last call of `save` has taken effect or has failed. It retries a failed write at once. */
+  flush(): Promise<void> {
+    this.#writing = this.#writing.then(() => this.#writeWanted());
+    return this.#writing;
+  }
+
+  async #writeWanted(): Promise<void> {
+    const [wanted, written, { isSame = Object.is }] = [this.#wanted, this.#written, this.#format];
+    this.#wanted = null;
+    if (wanted === null) return;
+    try {
+      if (wanted.identity === written?.identity && isSame(wanted.content, written.content)) return;
+      await this.#write(wanted);
+      this.#written = wanted;
+    } catch (error) {
+      this.#wanted ??= wanted;
+      this.#retryAt = performance.now() + RETRY_DELAY_MS;
+      this.#reportWriteError(error);
+    }
+  }
+
+  async #write({ identity, content }: Version<T>): Promise<void> {
+    await prepareDirectory();
+    const { text, omitted } = await this.#format.encode(content);
+    const file = this.#getPath(identity);
+    if (text !== null) await replaceFile(file, text);
+    if (this.#isValid && this.#identity !== null && (text === null || this.#identity !== identity))
+      await rm(this.#getPath(this.#identity), { force: true });
+    this.#identity = identity;
+    this.#isValid = text !== null;
+    this.#report(omitted === undefined ? "" : `a restart discards ${omitted}: ${file} has reached its limit`);
+  }
+
+  #reportWriteError(error: unknown): void {
+    this.#report(
+      `no memory of ${this.#format.subject} across a restart: cannot write to the state directory: ` +
+        `${describeErrno(error)}; set XDG_STATE_HOME to a writable directory`,
+    );
+  }
+
+  #report(problem: string): void {
+    if (problem !== "" && problem !== this.#problem) this.#log(problem);
+    this.#problem = problem;
+  }
+
+  #getPath(identity: string): string {
+    return join(getStateDirectory(), `${this.#address}.${identity}.${this.#format.extension}`);
+  }
+}
+
+function isMissing(error: unknown): boolean {
+  return getErrno(error) === "ENOENT" || getErrno(error) === "ENOTDIR";
+}
+
+async function prepareDirectory(): Promise<void> {
+  const directory = getStateDirectory();
+  await mkdir(directory, { recursive: true, mode: 0o700 });
+  await access(directory, constants.W_OK);
+}
+
+/** Neither follows a link nor blocks on a FIFO. The owner matters, because the suggested fixes come from the file. */
+async function readOwnFile(file: string, maxBytes: number): Promise<string> {
+  const handle = await open(file, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
+  try {
+    const stats = await handle.stat();
+    if (!stats.isFile()) throw new Error("it is not a regular file");
+    if (stats.uid !== process.geteuid?.()) throw new Error("it belongs to another user");
+    if (stats.size > maxBytes) throw new Error(`it is larger than ${maxBytes} bytes`);
+    return await handle.readFile("utf8");
+  } finally {
+    await handle.close();
+  }
+}
+
+async function replaceFile(file: string, text: string): Promise<void> {
+  // Containers that share the directory can have the same address and the same pid.
+  const temporary = `${file}.${randomBytes(8).toString("hex")}.tmp`;
+  try {
+    await writeFile(temporary, text, { mode: 0o600, flag: "wx", flush: true });
+    await rename(temporary, file);
+  } finally {
+    await rm(temporary, { force: true });
+  }
+}
+
+/** Removes the remains of the writes during which a process was killed. */
+async function removeTemporaryFiles(file: string): Promise<void> {
+  const [directory, own] = [dirname(file), basename(file)];
+  for (const name of await readdir(directory))
+    if (name.startsWith(own) && TEMPORARY_SUFFIX.test(name.slice(own.length)))
+      await rm(join(directory, name), { force: true });
+}
