@@ -6,8 +6,8 @@
 export const RUNS_ALL_COMBINATIONS = process.env.OVSDB_TEST_ALL_COMBINATIONS === "1";
 
 /**
- * Returns every fourth case, or all of them in `npm run test:long`. Use it where a test combines a table with a
- * further condition, and another test already runs the whole table. `OVSDB_TEST_SEED` selects another quarter.
+ * Returns every fourth case, or all of them in `npm run test:long`. Use it for a table that is too slow for
+ * CI, above all if another test already runs its cases. `OVSDB_TEST_SEED` selects another quarter.
  */
 export function sampleCases<T>(cases: readonly T[]): T[] {
   const seed = Number(process.env.OVSDB_TEST_SEED ?? 1);

@@ -8,6 +8,7 @@ import type { Certificates } from "#client/test/fixtures/index";
 import { makeCertificates, startStandalone } from "#client/test/fixtures/index";
 import { OVN_DATA_DIR } from "#client/test/fixtures/ovn-files";
 import { SUBCOMMANDS } from "#commands/icctl/subcommands";
+import { sampleCases } from "#test/harness/combinations";
 import { programCommand, ROOT } from "#test/harness/programs/built-programs";
 import {
   createTempDirectory,
@@ -104,7 +105,7 @@ test("the guides have config files, and the lists have every subcommand that rea
   expect(Object.keys(SUBCOMMANDS).filter((name) => !tested.includes(name))).toEqual(["sandbox"]);
 });
 
-test.for(CONFIG_FILES)(
+test.for(sampleCases(CONFIG_FILES))(
   "every subcommand accepts config file $number of $guide",
   { timeout: 300_000 },
   async ({ text }) => {

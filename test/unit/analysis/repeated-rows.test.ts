@@ -1,4 +1,5 @@
 /** Tests that equal routes count once, and that the work of each analysis is linear in the number of repeated rows. */
+
 import { expect, test } from "vitest";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { explainRoute, summarizeRoutes } from "#analysis/explain/index";
@@ -10,6 +11,7 @@ import { simulate } from "#core/sync/simulation/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { countCalls } from "#test/harness/analysis/call-counts";
 import type { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
+import { sampleCases } from "#test/harness/combinations";
 import { addShop } from "./doctor/cases/load-balancers.ts";
 import { setRoutes } from "./reachability/fixtures.ts";
 import { LEARNED_COLUMNS, REPEATED_ROWS } from "./repeated-rows.ts";
@@ -43,17 +45,20 @@ const SCANS_PER_PATH: Readonly<Record<string, RegExp>> = {
   "different backends": /reachability\/backends\.|trace\/(?:stages\/load-balancers|trace)\./,
 };
 
-test.each(Object.entries(REPEATED_ROWS))("twice as many %s at most double the work", async (kind, create) => {
-  const [few, many] = [create(ROWS), create(2 * ROWS)];
-  const before = await countCalls(() => runAnalyses(few));
-  const after = await countCalls(() => runAnalyses(many));
-  expect(before.size).toBeGreaterThan(1000);
-  // A function that is called for each pair of rows has four times as many calls. Sorting stays below a factor of 3.
-  const quadratic = [...after].filter(
-    ([name, calls]) => calls > ROWS ** 2 && calls > 3 * (before.get(name) ?? 0),
-  );
-  expect(quadratic.filter(([name]) => !SCANS_PER_PATH[kind]?.test(name))).toEqual([]);
-});
+test.each(sampleCases(Object.entries(REPEATED_ROWS)))(
+  "twice as many %s at most double the work",
+  async (kind, create) => {
+    const [few, many] = [create(ROWS), create(2 * ROWS)];
+    const before = await countCalls(() => runAnalyses(few));
+    const after = await countCalls(() => runAnalyses(many));
+    expect(before.size).toBeGreaterThan(1000);
+    // A function that is called for each pair of rows has four times as many calls. Sorting stays below a factor of 3.
+    const quadratic = [...after].filter(
+      ([name, calls]) => calls > ROWS ** 2 && calls > 3 * (before.get(name) ?? 0),
+    );
+    expect(quadratic.filter(([name]) => !SCANS_PER_PATH[kind]?.test(name))).toEqual([]);
+  },
+);
 
 test.each([
   ["25.03.1", "; upgrade OVN's ovn-ic to 26.03.0, which fixes one cause"],

@@ -1,5 +1,7 @@
 /** Checks `status` and `attach` for false alarms on deployments that other projects have published. */
+
 import { describe } from "vitest";
+import { sampleCases } from "#test/harness/combinations";
 import { selectReleases } from "#test/harness/select-releases";
 import { KUBE_OVN } from "./setups/kube-ovn.ts";
 import { KUBE_OVN_OPENSTACK } from "./setups/kube-ovn-openstack.ts";
@@ -24,4 +26,4 @@ const SETUPS = [
   TAGGED_TENANTS,
 ];
 
-describe.each(selectReleases("sid"))("OVN %s", (release) => testPublicSetups(release, SETUPS));
+describe.each(selectReleases("sid"))("OVN %s", (release) => testPublicSetups(release, sampleCases(SETUPS)));

@@ -13,7 +13,7 @@ export interface Sample {
   /** The other samples without which this one has no effect. */
   readonly needs?: readonly string[];
   /**
-   * Required if the value changes a logical flow. With `packets`, `packets.test.ts` has a test that is named after the
+   * Required if the value changes a logical flow. With `packets`, `packets.long.test.ts` has a test that is named after the
    * setting. With `matches`, each changed flow must pass `excludesZoneTraffic`.
    */
   readonly evidence?: "packets" | "matches";

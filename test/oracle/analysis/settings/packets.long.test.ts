@@ -1,6 +1,5 @@
 /** Shows with real packets that the irrelevant settings that change logical flows do not change delivery. */
 import { beforeAll, describe, expect, test } from "vitest";
-import { sampleCases } from "#test/harness/combinations";
 import { DatabaseClients } from "#test/harness/databases/database-clients";
 import { getSandboxRemotes } from "#test/harness/databases/names";
 import type { PacketFlow } from "#test/harness/packets/packet-oracle";
@@ -75,12 +74,9 @@ describe.each(selectReleases("23.03.1", "sid"))("OVN %s", (release) => {
 
   test("the flows have the expected outcome without any setting", checkFlows);
 
-  test.each(release === "sid" ? SETTINGS : sampleCases(SETTINGS))(
-    "%s does not change the outcome of a flow",
-    async (name) => {
-      if (!writer.supports(name)) return;
-      expect(await writer.write(name), "the number of rows").toBeGreaterThan(0);
-      await checkFlows();
-    },
-  );
+  test.each(SETTINGS)("%s does not change the outcome of a flow", async (name) => {
+    if (!writer.supports(name)) return;
+    expect(await writer.write(name), "the number of rows").toBeGreaterThan(0);
+    await checkFlows();
+  });
 });
