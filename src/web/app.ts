@@ -25,6 +25,7 @@ import {
 } from "./model/view-location.ts";
 import { recordScrollPositions, restoreScrollPosition } from "./scroll-memory.ts";
 import { h, icon, iconButton } from "./util/dom.ts";
+import { keepExpansions } from "./util/expansions.ts";
 import { buildView } from "./views/registry.ts";
 import type { WebView } from "./views/view.ts";
 
@@ -117,7 +118,7 @@ export class WebApp {
     const index = new TopologyIndex(withdrawal === null ? topology : withdrawVerdicts(topology, withdrawal));
     this.#topologyIndex = index;
     this.#search.search = new TopologySearch(index);
-    if (before !== null) this.#update(index);
+    if (before !== null) keepExpansions(this.#main, () => this.#update(index));
     else {
       this.#render();
       restoreScrollPosition();

@@ -2,6 +2,7 @@
 import type { DoctorFinding, NextStep } from "#analysis/topology/model";
 import { groupByKeys } from "#core/util/group-by";
 import { h, icon } from "../util/dom.ts";
+import { renderDetails } from "../util/expansions.ts";
 import { formatQuantity } from "../util/format.ts";
 import { renderCommand, renderContact } from "./command.ts";
 import { renderMarkdown } from "./markdown.ts";
@@ -46,12 +47,12 @@ function omitRepeatedFixes(
 }
 
 /** Renders the count and the examples of a finding that stands for several. Returns null for any other finding. */
-export function renderOccurrences({ occurrences }: DoctorFinding): HTMLElement | null {
+export function renderOccurrences({ id, occurrences }: DoctorFinding): HTMLElement | null {
   if (occurrences === undefined) return null;
   const { count, examples } = occurrences;
   const label = `${formatQuantity(count, "finding")} have this cause`;
-  return h(
-    "details",
+  return renderDetails(
+    `occurrences ${id}`,
     { class: "occurrences" },
     h("summary", {}, label),
     ...examples.map((text) => h("div", {}, text)),
@@ -86,9 +87,9 @@ function renderFindingGroup(findings: readonly DoctorFinding[], open: boolean): 
     h("ul", {}, ...items),
     more.length === 0
       ? null
-      : h("details", {}, h("summary", {}, formatQuantity(more.length, "more finding")), h("ul", {}, ...more)),
-    h(
-      "details",
+      : renderDetails(`findings ${severity} ${code}`, {}, h("summary", {}, formatQuantity(more.length, "more finding")), h("ul", {}, ...more)),
+    renderDetails(
+      `explanation ${severity} ${code}`,
       { open },
       h("summary", {}, "Explanation and fix"),
       renderMarkdown(getCheckDocumentation(code)),

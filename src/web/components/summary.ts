@@ -2,6 +2,7 @@
 import type { NextStep, Topology, TopologyCause, ViolatedAssertion } from "#analysis/topology/model";
 import type { TopologyIndex } from "../model/topology-index.ts";
 import { h, icon } from "../util/dom.ts";
+import { renderDetails } from "../util/expansions.ts";
 import { formatQuantity } from "../util/format.ts";
 import { renderCommand, renderContact } from "./command.ts";
 import { renderOccurrences } from "./findings.ts";
@@ -56,7 +57,7 @@ function renderList(noun: string, items: readonly HTMLElement[], limit: number):
     {},
     h("h2", {}, items.length === 1 ? noun : `${noun}s`),
     h("ul", {}, ...items.slice(0, limit)),
-    more.length === 0 ? null : h("details", {}, h("summary", {}, label), h("ul", {}, ...more)),
+    more.length === 0 ? null : renderDetails(noun, {}, h("summary", {}, label), h("ul", {}, ...more)),
   );
 }
 
@@ -65,11 +66,8 @@ function renderCause({ topology }: TopologyIndex, cause: TopologyCause): HTMLEle
   const finding = cause.finding === undefined ? undefined : topology.findings[cause.finding];
   const details = [
     ...zones.map((zone) => renderLink({ view: "zone", zone }, zone)),
-    finding?.paths &&
-      renderLink(
-        { view: "paths" },
-        formatQuantity(finding.paths.count, `${finding.grade === "narrowed" ? "affected" : "broken"} path`),
-      ),
+    // Only a path's verdict decides whether it is broken. The paths of a finding can also be blocked, or gone.
+    finding?.paths && renderLink({ view: "paths" }, formatQuantity(finding.paths.count, "affected path")),
     since && h("span", {}, "since ", renderTime(since)),
     finding && renderLink({ view: "findings", code: finding.code }, finding.code),
   ];

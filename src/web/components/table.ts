@@ -1,6 +1,7 @@
 /** Tables that render their rows on demand, because laying out thousands of rows is slow. */
 import type { Child } from "../util/dom.ts";
 import { h } from "../util/dom.ts";
+import { markExpandable } from "../util/expansions.ts";
 import { formatQuantity } from "../util/format.ts";
 
 export interface HtmlTableColumn<T> {
@@ -40,12 +41,16 @@ export function renderHtmlTable<T>(
   const titles = columns.map(({ title, kind }) => h("th", { scope: "col", class: kind }, title));
   const content = h("table", {}, h("caption", {}, caption), h("thead", {}, h("tr", {}, ...titles)), body);
   const label = `${caption}: ${formatQuantity(rows.length, "row")}`;
-  return h(
+  const table = h(
     "div",
     { class: "table" },
     h("div", { class: "scroll", role: "region", tabindex: 0, "aria-label": label }, content),
     rest,
   );
+  return markExpandable(table, caption, {
+    read: () => body.rows.length,
+    restore: (count) => add(Math.max(count - body.rows.length, 0)),
+  });
 }
 
 function renderRow<T>(row: T, columns: readonly HtmlTableColumn<T>[]): HTMLElement {

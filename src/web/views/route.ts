@@ -19,6 +19,7 @@ import { getRouteTenant } from "../model/tenants.ts";
 import type { AttachedPort, TopologyIndex } from "../model/topology-index.ts";
 import { formatRouterName } from "../model/topology-index.ts";
 import { h } from "../util/dom.ts";
+import { renderDetails } from "../util/expansions.ts";
 import { formatQuantity } from "../util/format.ts";
 import type { WebView } from "./view.ts";
 import { buildNotFoundView } from "./view.ts";
@@ -161,7 +162,7 @@ function renderRouteExplanation(index: TopologyIndex, route: TransitRoute): HTML
     const rules = renderRuleEvaluation(index, evaluationIndex, zones);
     const head = [h("span", {}, title), ...mark];
     if (rules === null) return h("p", { class: "step" }, ...head);
-    return h("details", { open: isOpen }, h("summary", {}, ...head), introduction, rules);
+    return renderDetails([zone, router, transitSwitch, title].join(), { open: isOpen }, h("summary", {}, ...head), introduction, rules);
   };
   const formatRouters = (ports: readonly string[]) =>
     ports.map((name) => {

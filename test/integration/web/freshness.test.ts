@@ -227,7 +227,7 @@ test("an export with --switch names its selection on every view, and has the ver
 test("the headline of each zone names the zone with the fault, and the broken paths are one click away", async () => {
   await causeFault();
   const { page } = await exportPage();
-  await page.getByRole("link", { name: /broken paths$/ }).click();
+  await page.getByRole("link", { name: /affected paths$/ }).click();
   await expectEventually(() => page.locator('[data-title="Verdict"]').first().textContent(), "broken");
   for (const zone of ["az1", "az2"]) {
     await page.goto(new URL(`#/zone/${zone}`, page.url()).href);
