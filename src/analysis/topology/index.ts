@@ -6,6 +6,7 @@ export type {
   TopologyPort,
   TransitDatapath,
 } from "./model.ts";
+export { addMutedCounts } from "./muted-counts.ts";
 export {
   describeActiveGateway,
   describeStandbyGateways,

@@ -17,6 +17,12 @@ export interface TopologyElement {
   readonly findings: readonly number[];
 }
 
+/** The member with which a topology, a zone or a tenant reports its muted findings. */
+export interface MutedCount {
+  /** The number of findings that still occur, but that the states and `findings` omit. Absent if it is 0. */
+  readonly mutedCount?: number;
+}
+
 /** An interconnection gateway of a zone. */
 export interface TopologyGateway {
   readonly name: string;
@@ -39,7 +45,7 @@ export interface PortGateway extends Pick<TopologyGateway, "name" | "drained"> {
 }
 
 /** A zone, with its health and its gateways. */
-export interface TopologyZone extends TopologyElement {
+export interface TopologyZone extends TopologyElement, MutedCount {
   readonly name: string;
   /** Whether the zone's databases were read. Learned routes are known only if they were. */
   readonly loaded: boolean;
@@ -120,7 +126,7 @@ export interface TransitDatapath extends TopologyElement {
  * The health of a transit switch, a transit router, or a tenant of a shared transit. A tenant that has a private
  * transit and no tag is represented by that transit.
  */
-export interface TopologyTenant extends TopologyElement {
+export interface TopologyTenant extends TopologyElement, MutedCount {
   readonly kind: TransitDatapath["kind"];
   /** SWITCH/TAG, HUB/OWNER or HUB/ZONE/ROUTER for a tenant of a shared transit, and otherwise equal to `transit`. */
   readonly name: string;
@@ -235,7 +241,7 @@ export interface ViolatedAssertion {
 export type TopologySelection = Readonly<Record<"switches" | "routers" | "zones", readonly string[]>>;
 
 /** The zones, transit switches, transit routers and routes of a deployment. See json-schema/topology.json. */
-export interface Topology extends Pick<StatusReport, "state"> {
+export interface Topology extends Pick<StatusReport, "state">, MutedCount {
   /** Time of the latest dump, ISO 8601; null if no database was read. */
   readonly timestamp: string | null;
   /** Present if the topology holds only a part of the deployment. All other members then describe that part. */

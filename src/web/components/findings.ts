@@ -87,7 +87,12 @@ function renderFindingGroup(findings: readonly DoctorFinding[], open: boolean): 
     h("ul", {}, ...items),
     more.length === 0
       ? null
-      : renderDetails(`findings ${severity} ${code}`, {}, h("summary", {}, formatQuantity(more.length, "more finding")), h("ul", {}, ...more)),
+      : renderDetails(
+          `findings ${severity} ${code}`,
+          {},
+          h("summary", {}, formatQuantity(more.length, "more finding")),
+          h("ul", {}, ...more),
+        ),
     renderDetails(
       `explanation ${severity} ${code}`,
       { open },

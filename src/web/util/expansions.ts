@@ -36,7 +36,8 @@ export function renderDetails(
 /** Calls `render`, and applies the user's changes to the elements that it has replaced below `root`. */
 export function keepExpansions(root: Element, render: () => void): void {
   const changes = new Map<string, number>();
-  for (const [id, { read, initial }] of iterateExpansions(root)) if (read() !== initial) changes.set(id, read());
+  for (const [id, { read, initial }] of iterateExpansions(root))
+    if (read() !== initial) changes.set(id, read());
   render();
   if (changes.size === 0) return;
   for (const [id, { read, restore }] of iterateExpansions(root)) {

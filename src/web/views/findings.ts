@@ -3,6 +3,7 @@ import { renderFindings } from "../components/findings.ts";
 import type { TopologyIndex } from "../model/topology-index.ts";
 import { formatQuantity } from "../util/format.ts";
 import type { WebView } from "./view.ts";
+import { renderMutedCount } from "./view.ts";
 
 /**
  * Builds the view that lists doctor findings.
@@ -17,7 +18,7 @@ export function buildFindingsView({ topology }: TopologyIndex, code: string | nu
     kind: "Doctor",
     title: isIncomplete ? `Results are incomplete: ${count} so far` : upperFirst(count),
     ...(isIncomplete && { state: "unknown" }),
-    facts: code === null ? [] : [code],
+    facts: code === null ? renderMutedCount(topology) : [code],
     diagram: null,
     sections: [renderFindings(all, "By check", { open: code !== null })],
   };

@@ -15,7 +15,7 @@ import { isAdvertised } from "../model/topology-index.ts";
 import { h } from "../util/dom.ts";
 import { formatQuantity } from "../util/format.ts";
 import type { WebView } from "./view.ts";
-import { describeCounts } from "./view.ts";
+import { describeCounts, renderMutedCount } from "./view.ts";
 
 /**
  * The size limits of the two forms of the HTML table. Larger topologies are drawn on a canvas. Five detailed rows
@@ -55,6 +55,7 @@ export function buildOverview(index: TopologyIndex): WebView {
       ...(count === 0
         ? []
         : [renderLink({ view: "findings", code: null }, formatQuantity(count, "finding"))]),
+      ...renderMutedCount(index.topology),
       ...renderLeakWarning(
         index,
         tenants.map(({ name }) => name),

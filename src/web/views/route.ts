@@ -162,7 +162,13 @@ function renderRouteExplanation(index: TopologyIndex, route: TransitRoute): HTML
     const rules = renderRuleEvaluation(index, evaluationIndex, zones);
     const head = [h("span", {}, title), ...mark];
     if (rules === null) return h("p", { class: "step" }, ...head);
-    return renderDetails([zone, router, transitSwitch, title].join(), { open: isOpen }, h("summary", {}, ...head), introduction, rules);
+    return renderDetails(
+      [zone, router, transitSwitch, title].join(),
+      { open: isOpen },
+      h("summary", {}, ...head),
+      introduction,
+      rules,
+    );
   };
   const formatRouters = (ports: readonly string[]) =>
     ports.map((name) => {

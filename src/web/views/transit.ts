@@ -11,7 +11,7 @@ import { selectTenantFindings, selectTenantPaths } from "../model/tenants.ts";
 import type { TopologyIndex } from "../model/topology-index.ts";
 import { formatQuantity } from "../util/format.ts";
 import type { WebView } from "./view.ts";
-import { buildNotFoundView, describeCounts } from "./view.ts";
+import { buildNotFoundView, describeCounts, renderMutedCount } from "./view.ts";
 
 /** @param name a transit switch, a transit router, or a tenant of a shared transit */
 export function buildTransitDatapathView(
@@ -56,6 +56,7 @@ export function buildTransitDatapathView(
         formatQuantity(ports.length, "port"),
       ]),
       ...describeVerdicts(countVerdicts(paths)),
+      ...renderMutedCount(tenant ?? {}),
       ...renderLeakWarning(index, [name, ...sharing.map((own) => own.name)]),
     ],
     diagram:

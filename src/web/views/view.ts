@@ -1,8 +1,9 @@
 /** The content of one view. */
 
-import type { Topology, TopologyZone } from "#analysis/topology/model";
+import type { MutedCount, Topology, TopologyZone } from "#analysis/topology/model";
 import type { Diagram } from "../draw/diagram.ts";
 import { h } from "../util/dom.ts";
+import { formatQuantity } from "../util/format.ts";
 
 export interface WebView {
   /** The type of resource, shown in the breadcrumbs. */
@@ -33,4 +34,10 @@ export function buildNotFoundView({ uncheckedReasons, selection }: Topology, wha
 /** Returns the counts of a view, unless an IC database is unreadable. Its rows would then count as zero. */
 export function describeCounts({ unavailable }: Topology, counts: readonly string[]): readonly string[] {
   return unavailable.some(({ zone }) => zone === null) ? ["Zones, ports and routes: unknown"] : counts;
+}
+
+/** Returns the fact that distinguishes a muted fault from a repaired one, or no fact if nothing is muted. */
+export function renderMutedCount({ mutedCount }: MutedCount): HTMLElement[] {
+  if (mutedCount === undefined) return [];
+  return [h("span", { class: "muted-count" }, formatQuantity(mutedCount, "muted finding"))];
 }

@@ -11,7 +11,7 @@ import { GraphDiagram } from "../draw/diagram.ts";
 import type { AttachedPort, TopologyIndex } from "../model/topology-index.ts";
 import { formatQuantity } from "../util/format.ts";
 import type { WebView } from "./view.ts";
-import { buildNotFoundView, describeCounts } from "./view.ts";
+import { buildNotFoundView, describeCounts, renderMutedCount } from "./view.ts";
 
 /**
  * The maximum number of peer ports to draw. Without this limit, the diagram for a single zone could show most
@@ -38,6 +38,7 @@ export function buildZoneView(index: TopologyIndex, name: string): WebView {
         formatQuantity(gateways.length, "gateway"),
         formatQuantity(ports.length, "port"),
       ]),
+      ...renderMutedCount(zone),
       ...(zone.peer ? ["peer: only IC-SB was read"] : []),
       ...(!zone.peer && index.topology.unavailable.some((database) => database.zone === name)
         ? ["databases unavailable"]

@@ -46,7 +46,10 @@ export function applyMutes<
   diagnosis: Report,
   mutes: readonly Mute[],
   now: Date,
-): { readonly diagnosis: Report } & Pick<MutedDiagnosis, "mutes" | "mutedCount"> {
+): { readonly diagnosis: Report; readonly mutedFindings: DoctorReport["findings"] } & Pick<
+  MutedDiagnosis,
+  "mutes" | "mutedCount"
+> {
   const codeById = new Map(diagnosis.findings.map(({ id, code }) => [id, code]));
   const current = omitExpiredMutes(mutes, now).map((mute) => {
     const hasCause = mute.ids.some((id) => codeById.get(id) === mute.code);
@@ -63,6 +66,7 @@ export function applyMutes<
       findings: ids.length,
       ...(isSkipped(mute) && { skipped: true as const }),
     })),
+    mutedFindings: diagnosis.findings.filter(({ id }) => hidden.has(id)),
     mutedCount: hidden.size,
   };
 }

@@ -1,7 +1,7 @@
 /** Presents the results of a `HealthMonitor` as a topology, without running a check or tracing a path. */
 import { listSummarizedPaths } from "#analysis/doctor/assessment/broken-paths";
 import type { Topology } from "#analysis/topology/index";
-import { assembleTopology } from "#analysis/topology/index";
+import { addMutedCounts, assembleTopology } from "#analysis/topology/index";
 import { PathDivider } from "../shards/path-divider.ts";
 import { listComponentStates } from "./infrastructure.ts";
 import { buildMonitorDiagnosis } from "./monitor-diagnosis.ts";
@@ -12,7 +12,11 @@ export function buildMonitorTopology(report: MonitorReport): Topology {
   const { deployment, health } = report;
   const { diagnosis } = buildMonitorDiagnosis(report);
   const groups = health.paths.flatMap((domain) => domain.groups);
-  const topology = assembleTopology(deployment, diagnosis, groups);
+  const topology = addMutedCounts(
+    deployment,
+    assembleTopology(deployment, diagnosis, groups),
+    health.mutedFindings,
+  );
   const components = listComponentStates(deployment);
   const lost = new PathDivider(health.lostPaths);
   return {
