@@ -11,6 +11,8 @@ import { toTimeoutMs } from "#commands/shared/seconds";
 import { toPrintable } from "#core/util/printable";
 import { ProblemError } from "#core/util/problem";
 import type { CtlTargets } from "../databases/ctl-target.ts";
+import type { HttpReply } from "./http-client.ts";
+import { httpGet } from "./http-client.ts";
 import type { MonitorSourceOptions } from "./monitor-options.ts";
 import { findGeneratedToken } from "./monitor-token.ts";
 import type { DoctorResults, StatusResults } from "./results.ts";
@@ -21,7 +23,7 @@ interface ResultsByCommand {
   readonly doctor: DoctorResults;
 }
 
-/** The limit applies after decompression. A finding takes about 1 KiB. */
+/** A finding takes about 1 KiB. */
 const MAX_RESPONSE_MIB = 64;
 
 /** Forbids the results of `--fix` and `--upgrade-to`, so that their schemas need not be compiled. */
@@ -47,21 +49,19 @@ export async function askMonitor<Name extends keyof ResultsByCommand>(
   const url = buildUrl(command, options);
   const { httpTokenFile } = options;
   const token = httpTokenFile === undefined ? findGeneratedToken(url) : readTokenFile(httpTokenFile);
-  // The `fetch` of some runtimes would send the generated token to the proxy in HTTP_PROXY.
-  if (httpTokenFile === undefined && token !== null) process.env.no_proxy = process.env.NO_PROXY = "*";
   const signal = AbortSignal.timeout(toTimeoutMs(options.timeout));
   const monitorOptions = httpTokenFile === undefined ? "--from" : "--from and --http-token-file";
   let hints = [`to read the databases instead, omit ${monitorOptions}`];
   try {
     const headers: Record<string, string> = token === null ? {} : { authorization: `Bearer ${token}` };
-    const response = await fetch(url, { headers, redirect: "manual", signal });
+    const response = await httpGet(url, { headers, signal, maxMiB: MAX_RESPONSE_MIB });
+    const { status, body } = response;
     // The user should correct the request, because a direct read would not report the lost paths.
-    if (response.status === 400) hints = [];
-    if (response.status === 401) hints = [TOKEN_HINT];
-    const body = await readBody(response);
+    if (status === 400) hints = [];
+    if (status === 401) hints = [TOKEN_HINT];
     // The error page of a proxy can quote the request.
-    if (!response.ok)
-      throw new Error(describeRejection(response, token ? body.replaceAll(token, "TOKEN") : body));
+    if (status >= 300)
+      throw new Error(describeRejection(url, response, token ? body.replaceAll(token, "TOKEN") : body));
     return parseResults(command, body);
   } catch (error) {
     const reason = signal.aborted ? `no response within ${options.timeout} s` : describeFailure(error);
@@ -97,30 +97,18 @@ function buildUrl(command: string, options: MonitorSourceOptions): URL {
   return url;
 }
 
-async function readBody({ body }: Response): Promise<string> {
-  const chunks: Uint8Array[] = [];
-  let size = 0;
-  for await (const chunk of body ?? []) {
-    size += chunk.length;
-    if (size > MAX_RESPONSE_MIB * 2 ** 20) throw new Error(`the response exceeds ${MAX_RESPONSE_MIB} MiB`);
-    chunks.push(chunk);
-  }
-  return Buffer.concat(chunks).toString();
-}
-
-function describeRejection({ status, headers, url }: Response, body: string): string {
+function describeRejection(url: URL, { status, type }: HttpReply, body: string): string {
   if (status < 400) return `redirects are not followed (HTTP ${status})`;
   if (status === 401) return "the token is missing or wrong; check --http-token-file";
-  if (status === 404) return `the URL is wrong, or ${INCOMPATIBLE} (HTTP 404 for ${new URL(url).pathname})`;
-  const isText = headers.get("content-type")?.startsWith("text/plain");
+  if (status === 404) return `the URL is wrong, or ${INCOMPATIBLE} (HTTP 404 for ${url.pathname})`;
+  const isText = type.startsWith("text/plain");
   return `${isText ? body.trim().replaceAll("\nhint:", ";") : "the request failed"} (HTTP ${status})`;
 }
 
-/** Returns the innermost message, because that of `fetch` is always the same. */
+/** If a host has several addresses, the error has no message of its own. */
 function describeFailure(error: unknown): string {
-  if (!(error instanceof Error)) return String(error);
-  const cause: unknown = error instanceof AggregateError ? error.errors[0] : error.cause;
-  return cause === undefined ? error.message.trim() : describeFailure(cause);
+  if (error instanceof AggregateError) return describeFailure(error.errors[0]);
+  return error instanceof Error ? error.message.trim() : String(error);
 }
 
 function parseResults<Name extends keyof ResultsByCommand>(

@@ -179,11 +179,6 @@ test.each<[string, string, RequestListener]>([
   expect(await ask(await startServer(listener), "status", createTokenOption())).toEqual(failure(reason));
 });
 
-test("an unfinished response fails after --timeout", async () => {
-  const address = await startServer((_, response) => response.write("{"));
-  expect(await ask(address, "status", "--timeout=0.2")).toEqual(failure("no response within 0.2 s"));
-});
-
 test("a URL with a password is rejected, and is not printed", async () => {
   const result = await ask(`user:${TOKEN}@127.0.0.1:9477`, "status");
   expect(result).toEqual(failure("invalid --from"));

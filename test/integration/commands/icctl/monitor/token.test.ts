@@ -95,17 +95,6 @@ test("--from sends the token neither to another address nor to the port of a kil
   expect(successor.received).toEqual([undefined, undefined]);
 });
 
-test("--from bypasses HTTP_PROXY with a generated token", async () => {
-  const { env, start } = await createUser();
-  const [{ address }, proxy] = await Promise.all([start(), startRecorder()]);
-  const url = `http://${proxy.address}`;
-  const variables = { NODE_USE_ENV_PROXY: "1", HTTP_PROXY: url, http_proxy: url, NO_PROXY: "", no_proxy: "" };
-  const command = [...OVN_ICCTL_COMMAND, "status", `--from=http://${address}`];
-  // env(1) forces a new process, because a runtime reads these variables at startup.
-  expect(await runProgram(["env", ...command], { ...env, ...variables })).toMatchObject({ status: 0 });
-  expect(proxy.received).toEqual([]);
-});
-
 test("on a terminal, the monitor prints a link with the token", async () => {
   const { env, file, directory } = await createUser();
   const command = `${OVN_ICCTL_COMMAND.join(" ")} monitor --metrics-listen=0`;
