@@ -20,13 +20,16 @@ export class HttpTokenAuth {
     const presented = scheme.toLowerCase() === "basic" ? parseBasicPassword(value) : value;
     // Compare fixed-length digests so that timing reveals nothing about the token.
     if (timingSafeEqual(sha256(presented), this.#digest)) return null;
+    // A browser opens a dialog for a Basic challenge. A page that polls asks for the token itself instead.
+    const isFromPage = headers["x-requested-with"] !== undefined;
+    const challenge = isFromPage ? 'Bearer realm="ovn-ic"' : 'Basic realm="ovn-ic", charset="UTF-8"';
     return {
       ...textResponse(
         401,
         "authentication required: send the token as the password or as `Authorization: Bearer TOKEN`\n" +
           "the token is in the file that --http-token-file or the start of the server's log names\n",
       ),
-      headers: { "WWW-Authenticate": 'Basic realm="ovn-ic", charset="UTF-8"' },
+      headers: { "WWW-Authenticate": challenge },
     };
   }
 }

@@ -64,10 +64,15 @@ export class WebApp {
       event.preventDefault();
       this.#focusTitle();
     });
+    const buttons = h("div", { class: "buttons" }, this.#saveButton, theme);
     root.append(
       skip,
-      h("header", {}, home, this.#search.element, h("div", { class: "buttons" }, this.#saveButton, theme)),
-      this.#notice.element,
+      h(
+        "div",
+        { class: "masthead" },
+        h("header", {}, home, this.#search.element, buttons),
+        this.#notice.element,
+      ),
       this.#main,
       renderFooter(),
     );

@@ -9,9 +9,10 @@ import { applyPatch } from "#analysis/topology/json-patch";
 import type { ActivityEntry, Confirmation, Topology } from "#analysis/topology/model";
 import type { WebApp } from "./app.ts";
 import type { Freshness } from "./model/freshness.ts";
+import { readEvents } from "./model/monitor-api.ts";
 
 const POLL_INTERVAL_MS = 1000;
-/** The pause after the server has rejected a request, for example because the token has changed. */
+/** The pause after the server has rejected a request that has the right token, for example under load. */
 const REJECTION_DELAY_MS = 10_000;
 /** The page is not connected if the last response is older than this. A large analysis can delay a response. */
 const MAX_SILENCE_MS = 30_000;
@@ -24,7 +25,7 @@ export class LiveUpdates {
   #topology: Topology;
   #lastEventId: string;
   #freshness: Freshness;
-  #request: { readonly events: EventSource; readonly startedAt: number } | null = null;
+  #request: { readonly controller: AbortController; readonly startedAt: number } | null = null;
   #nextRequestAt = 0;
   /** On the system clock, because the monotonic clock stops while the computer is suspended. */
   #respondedAt = new Date();
@@ -62,16 +63,15 @@ export class LiveUpdates {
   }
 
   #poll(): void {
-    const events = new EventSource(`api/v1/events?since=${encodeURIComponent(this.#lastEventId)}`);
-    this.#request = { events, startedAt: performance.now() };
+    const controller = new AbortController();
+    this.#request = { controller, startedAt: performance.now() };
     // Only the last event of a response has an ID, so nothing is applied until that event arrives.
     const patches: (readonly PatchOperation[])[] = [];
     const activity: ActivityEntry[] = [];
+    const handlers = new Map<string, (data: string, id: string) => void>();
     // Event payloads are not validated, because they come from the server that rendered this page.
     const on = <T>(name: string, handler: (data: T, id: string) => void) =>
-      events.addEventListener(name, ({ data, lastEventId }: MessageEvent<string>) =>
-        handler(JSON.parse(data) as T, lastEventId),
-      );
+      handlers.set(name, (data, id) => handler(JSON.parse(data) as T, id));
     on<readonly PatchOperation[]>("topology", (patch) => patches.push(patch));
     on<readonly ActivityEntry[]>("activity", (entries) => activity.push(...entries));
     on<Confirmation>("current", ({ confirmedAt, isOutdated }, id) => {
@@ -89,19 +89,23 @@ export class LiveUpdates {
       this.#withdraw("connecting");
       location.reload();
     });
-    events.addEventListener("error", () => {
-      this.#endRequest(events.readyState === EventSource.CLOSED ? REJECTION_DELAY_MS : 0);
-      this.#withdraw("disconnected");
+    void readEvents(this.#lastEventId, controller.signal, handlers).then((status) => {
+      if (controller.signal.aborted) return;
+      // Polling continues, because the user can also sign in from another tab.
+      const isSignedOut = status === 401;
+      this.#endRequest(status === null || isSignedOut ? 0 : REJECTION_DELAY_MS);
+      if (isSignedOut) this.#respondedAt = new Date();
+      this.#withdraw(isSignedOut ? "signed-out" : "disconnected");
     });
   }
 
   #endRequest(pause = 0): void {
-    this.#request?.events.close();
+    this.#request?.controller.abort();
     this.#request = null;
     this.#nextRequestAt = performance.now() + pause;
   }
 
-  #withdraw(state: "connecting" | "disconnected" | "paused"): void {
+  #withdraw(state: "connecting" | "disconnected" | "paused" | "signed-out"): void {
     const since = state === "disconnected" ? this.#respondedAt.toISOString() : undefined;
     this.#show({ state, confirmedAt: this.#freshness.confirmedAt, since });
   }

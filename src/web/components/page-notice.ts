@@ -21,6 +21,7 @@ export class PageNotice {
   update({ selection, uncheckedReasons = [] }: Topology, freshness: Freshness): void {
     const { state, confirmedAt } = freshness;
     this.element.dataset.state = state;
+    this.element.classList.toggle("withdrawn", getWithdrawalReason(freshness) !== null);
     const warning = describeWithdrawal(freshness) ?? describeGaps(uncheckedReasons);
     replaceIfChanged(this.#warning, warning && h("span", {}, icon("warning"), " ", ...warning));
     const label =
@@ -42,10 +43,18 @@ export function abbreviateNotice(
 }
 
 function describeWithdrawal(freshness: Freshness): (Node | string)[] | null {
-  const [reason, { since }] = [getWithdrawalReason(freshness), freshness];
+  const [reason, { state, since }] = [getWithdrawalReason(freshness), freshness];
   if (reason === null) return null;
   const start = since === undefined ? [] : [" since ", renderTime(since)];
-  return [upperFirst(reason), ...start, ". The states are unknown, and the other data may be outdated."];
+  const effect = ". The states are unknown, and the other data may be outdated.";
+  return [upperFirst(reason), ...start, effect, ...(state === "signed-out" ? renderSignIn() : [])];
+}
+
+/** The browser asks for the token when it loads the page. */
+function renderSignIn(): (Node | string)[] {
+  const button = h("button", { type: "button" }, "Sign in again");
+  button.addEventListener("click", () => location.reload());
+  return [" ", button, " with the new token as the password."];
 }
 
 function describeGaps(reasons: readonly string[]): string[] | null {

@@ -8,6 +8,7 @@ const WITHDRAWAL_REASONS = {
   disconnected: "not connected to the monitor",
   outdated: "the monitor's analysis is outdated",
   paused: "updates are paused while the tab is hidden",
+  "signed-out": "the monitor has rejected the token",
 } as const;
 
 /** The source and the age of the page's data. Times are in ISO 8601 format. */

@@ -1,6 +1,7 @@
 /** Requests VM ports by name from the monitor that serves a live page. */
 
 import type { VmPortMatches } from "#analysis/topology/model";
+import { requestApi } from "./monitor-api.ts";
 
 /** The pause in typing after which the request is sent. */
 const TYPING_PAUSE_MS = 150;
@@ -45,11 +46,8 @@ export class VmLookup {
 }
 
 async function requestVmPorts(name: string, signal: AbortSignal): Promise<VmPortMatches> {
-  // `fetch` rejects a URL with credentials, which a relative URL would inherit from the sign-in link.
-  const url = new URL(`api/v1/vms?${new URLSearchParams({ name })}`, location.origin + location.pathname);
-  const response = await fetch(url, {
-    signal: AbortSignal.any([signal, AbortSignal.timeout(REQUEST_TIMEOUT_MS)]),
-  });
+  const timeout = AbortSignal.timeout(REQUEST_TIMEOUT_MS);
+  const response = await requestApi("vms", { name }, AbortSignal.any([signal, timeout]));
   if (!response.ok) throw new Error(response.statusText);
   // The response is not validated, because it comes from the server that rendered this page.
   return (await response.json()) as VmPortMatches;

@@ -1,5 +1,5 @@
 // Tests that every view of the web UI shows how current and how complete its data is.
-import { writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import type { Browser, Page } from "playwright-core";
@@ -97,6 +97,14 @@ async function readViews<T>(page: Page, read: () => Promise<T>): Promise<T[]> {
   return [...results];
 }
 
+/** Scrolls to the end of the page, and returns whether the warning is on the screen and is not covered. */
+const isWarningInViewAtEnd = (page: Page) =>
+  page.locator(".notice .alert").evaluate((warning) => {
+    scrollTo(0, document.body.scrollHeight);
+    const { x, top, bottom } = warning.getBoundingClientRect();
+    return [top + 1, bottom - 1].every((y) => warning.contains(document.elementFromPoint(x + 1, y)));
+  });
+
 test("every view withdraws its verdict within 45 s after the monitor freezes, and recovers with it", async () => {
   const { monitor, link } = await serve();
   const page = await openLivePage(link);
@@ -110,6 +118,10 @@ test("every view withdraws its verdict within 45 s after the monitor freezes, an
   expect(await readViews(page, () => page.locator(".notice .alert").innerText())).toEqual([warning]);
   expect(await readViews(page, () => page.locator("h1.healthy, .state.reachable").count())).toEqual([0]);
   expect(await readViews(page, async () => /^not connected/i.test(await page.title()))).toEqual([true]);
+  for (const width of [400, 1280]) {
+    await page.setViewportSize({ width, height: 500 });
+    expect(await readViews(page, () => isWarningInViewAtEnd(page))).toEqual([true]);
+  }
   await page.clock.runFor(60_000);
   expect(await page.locator(".notice .alert time").getAttribute("datetime")).toBe(since);
 
@@ -152,6 +164,56 @@ test("eight tabs survive a restart of the monitor, and none shows the old verdic
   for (const page of pages) await page.locator("h1.failed").waitFor();
   expect(verdicts).toContain("failed");
   expect(verdicts).not.toContain("healthy");
+});
+
+test("no address holds the token, and open pages ask for a new token and work with it", async () => {
+  const file = join(createTempDirectory(), "token");
+  const serveWith = (token: string, ...args: string[]) => {
+    writeFileSync(file, token);
+    return serve(`--http-token-file=${file}`, ...args);
+  };
+  const { monitor, link } = await serveWith("secret-of-the-first-monitor");
+  const context = await createContext();
+  const [page, other] = [await context.newPage(), await context.newPage()];
+  const expectNoToken = async (tab: Page) => {
+    await waitForState(tab, "live");
+    const [download] = await Promise.all([
+      tab.waitForEvent("download"),
+      tab.getByRole("button", { name: "Save diagram" }).click(),
+    ]);
+    const texts = await tab.evaluate(() => [
+      document.URL,
+      document.referrer,
+      ...Array.from(document.links, ({ href }) => href),
+    ]);
+    const { entries } = await (await context.newCDPSession(tab)).send("Page.getNavigationHistory");
+    const saved = [download.url(), readFileSync(await download.path(), "utf8"), await tab.content()];
+    expect([...texts, JSON.stringify(entries), ...saved].filter((text) => /secret-of/.test(text))).toEqual(
+      [],
+    );
+  };
+  await page.goto(link);
+  await expectNoToken(page);
+  await other.goto(`${link}#/zone/az1`);
+  await expectNoToken(other);
+  expect(other.url()).toBe(`http://${monitor.address}/#/zone/az1`);
+
+  await monitor.stop();
+  const second = await serveWith("secret-of-the-second-monitor", `--metrics-listen=${monitor.address}`);
+  for (const tab of [page, other]) await waitForState(tab, "signed-out");
+  expect(await page.locator("h1.unknown").count()).toBe(1);
+  // The test answers the browser's dialog.
+  await context.setHTTPCredentials({ username: "any", password: second.monitor.readToken() });
+  await page.getByRole("button", { name: "Sign in again" }).click();
+  for (const tab of [page, other]) await waitForState(tab, "live");
+  await context.setHTTPCredentials(null);
+
+  await second.monitor.stop();
+  const third = await serveWith("secret-of-the-third-monitor", `--metrics-listen=${monitor.address}`);
+  await waitForState(page, "signed-out");
+  await page.goto(third.link);
+  await expectNoToken(page);
+  await other.locator("h1.healthy", { hasText: "az1" }).waitFor();
 });
 
 test("a tab that stays hidden pauses, and has no verdict until new data arrives", async () => {

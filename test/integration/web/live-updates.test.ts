@@ -33,7 +33,7 @@ async function startWebServer(sandbox: Sandbox, ...args: string[]) {
 test("shows changes and errors in the browser without re-rendering unaffected views", async () => {
   const sandbox = await startTwoSyncedZones();
   await startDaemon(sandbox);
-  const { monitor, getLink } = await startWebServer(sandbox);
+  const { monitor, address, getLink } = await startWebServer(sandbox);
   const browser = await startBrowser();
   onTestFinished(() => browser.close());
   // Bypass the CSP so that axe can be injected below.
@@ -51,7 +51,7 @@ test("shows changes and errors in the browser without re-rendering unaffected vi
   await waitForFact("2 zones on 2 transit switches");
 
   // An unaffected view is not re-rendered.
-  await page.goto(`${getLink()}#/zone/az2`);
+  await page.goto(`${address}#/zone/az2`);
   await titled("az2");
   await page.locator("h1").evaluate((title) => title.setAttribute("data-seen", ""));
   await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts3"]);
@@ -61,7 +61,7 @@ test("shows changes and errors in the browser without re-rendering unaffected vi
     return (await page.getByRole("option", { name: "ts3" }).count()) > 0;
   }, "the search finds ts3");
   expect(await page.locator("h1").getAttribute("data-seen")).toBe("");
-  await page.goto(`${getLink()}#/`);
+  await page.goto(`${address}#/`);
   await sandbox.run("ovn-nbctl", ["lrp-set-enabled", "lr1-ts1", "disabled"], "az1");
   await waitForEvent("error: IC0412 az1");
   await page.getByRole("columnheader", { name: /^az1 failed/ }).waitFor();

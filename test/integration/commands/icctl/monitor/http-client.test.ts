@@ -59,7 +59,10 @@ test.each([
 
 test("with HTTPS, the token goes directly to the server, and only if its certificate is trusted", async () => {
   const { ca, serverKey, serverCert } = await makeCertificates(createTempDirectory());
-  const server = createTlsServer({ key: readFileSync(serverKey), cert: readFileSync(serverCert) }, checkToken);
+  const server = createTlsServer(
+    { key: readFileSync(serverKey), cert: readFileSync(serverCert) },
+    checkToken,
+  );
   const url = `https://localhost:${await listen(server)}`;
   expect(await ask(url, { NODE_EXTRA_CA_CERTS: ca })).toContain("HTTP 503");
   expect(await ask(url)).toContain("certificate");
