@@ -6,8 +6,9 @@
 
 import type { PatchOperation } from "#analysis/topology/json-patch";
 import { applyPatch } from "#analysis/topology/json-patch";
-import type { ActivityEntry, Confirmation, Topology } from "#analysis/topology/model";
+import type { ActivityEntry, Confirmation, LivePage, Topology } from "#analysis/topology/model";
 import type { WebApp } from "./app.ts";
+import { setCtlConnections } from "./components/command.ts";
 import type { Freshness } from "./model/freshness.ts";
 import { readEvents } from "./model/monitor-api.ts";
 
@@ -31,8 +32,8 @@ export class LiveUpdates {
   #respondedAt = new Date();
   #visibleAt = performance.now();
 
-  /** @param eventId the ID of the last event that `topology` includes */
-  constructor(app: WebApp, topology: Topology, eventId: string) {
+  constructor(app: WebApp, topology: Topology, { eventId, connections }: LivePage) {
+    setCtlConnections(connections);
     this.#app = app;
     this.#topology = topology;
     this.#lastEventId = eventId;
@@ -72,6 +73,7 @@ export class LiveUpdates {
     // Event payloads are not validated, because they come from the server that rendered this page.
     const on = <T>(name: string, handler: (data: T, id: string) => void) =>
       handlers.set(name, (data, id) => handler(JSON.parse(data) as T, id));
+    on<LivePage["connections"]>("connections", setCtlConnections);
     on<readonly PatchOperation[]>("topology", (patch) => patches.push(patch));
     on<readonly ActivityEntry[]>("activity", (entries) => activity.push(...entries));
     on<Confirmation>("current", ({ confirmedAt, isOutdated }, id) => {

@@ -2,7 +2,7 @@
 
 import { WebApp } from "./app.ts";
 import { LiveUpdates } from "./live-updates.ts";
-import { readEmbeddedTopology, readLiveEventId } from "./model/embedded-data.ts";
+import { readEmbeddedTopology, readLivePage } from "./model/embedded-data.ts";
 
 // Every link would inherit the token from the sign-in link, and only a new navigation can remove it from the address
 // and the history entry. The browser keeps the token for later requests. `location` hides it, but `baseURI` does not.
@@ -14,12 +14,12 @@ else {
 }
 
 function start(): void {
-  const eventId = readLiveEventId(document);
-  const app = new WebApp(document.body, eventId !== null);
+  const live = readLivePage(document);
+  const app = new WebApp(document.body, live !== null);
   readEmbeddedTopology(document).then(
     (topology) => {
-      if (eventId === null) app.show(topology, { state: "exported", confirmedAt: topology.timestamp });
-      else new LiveUpdates(app, topology, eventId).start();
+      if (live === null) app.show(topology, { state: "exported", confirmedAt: topology.timestamp });
+      else new LiveUpdates(app, topology, live).start();
     },
     (error: unknown) => {
       document.body.append(

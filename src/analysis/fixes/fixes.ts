@@ -31,6 +31,7 @@ import {
 } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import type { Chassis, ServiceMonitor } from "#core/schema/sb";
+import { CTL_PROGRAMS } from "#core/util/fix-command";
 import type { Fix } from "#core/util/problem";
 import { suggestArgv } from "#core/util/suggested-commands";
 import {
@@ -154,9 +155,6 @@ export function showChassisSettingsFix(zone: LoadedZone, name: string): Fix {
   const show = inspectionFix(zone.name, "ovs-vsctl", "get", "Open_vSwitch", ".", "external_ids");
   return { ...show, host: getChassisHost(zone, name).hostname || name };
 }
-
-/** The program that edits each database. */
-export const CTL_PROGRAMS = { nb: "ovn-nbctl", sb: "ovn-sbctl", icNb: "ovn-ic-nbctl", icSb: "ovn-ic-sbctl" };
 
 /** Builds a command that shows a row. */
 export function showRowFix(zone: string | null, row: RowRef): Fix {

@@ -1,5 +1,6 @@
 /** The interconnection topology as self-contained JSON data, which can be rendered without a database. */
 
+import type { CtlConnection } from "#core/util/fix-command";
 import type { ZoneComponent } from "#deployment/liveness/zone-components";
 import type { UnavailableDatabase } from "#deployment/state/deployment-state";
 import type { DoctorFinding } from "../doctor/index.ts";
@@ -287,6 +288,14 @@ export type {
   TenantLink,
   TenantNetwork,
 };
+
+/** The data that a monitor adds to the topology in its page. */
+export interface LivePage {
+  /** The ID of the last event that the topology includes. */
+  readonly eventId: string;
+  /** The monitor's databases. They are not in the topology, because an export must not name them in its commands. */
+  readonly connections: readonly CtlConnection[];
+}
 
 /** The switch port of a VM or a pod. */
 export interface VmPort {

@@ -9,6 +9,7 @@ import { is } from "#core/util/arguments";
 import { ProblemError } from "#core/util/problem";
 import { reportProgress } from "#core/util/progress";
 import type { Steps } from "#core/util/steps";
+import { UNNAMED_ZONE } from "#core/util/zone-name";
 import type { DeploymentLiveness, ZoneLiveness } from "../liveness/liveness.ts";
 import { createUnknownZoneLiveness } from "../liveness/liveness.ts";
 import type { ZoneComponent } from "../liveness/zone-components.ts";
@@ -279,14 +280,6 @@ export class DeploymentState {
     const hint = "run the command against the live databases";
     return found ?? createUnknownZoneLiveness({ zone, configIndex }, "no probe result is available", hint);
   }
-}
-
-/** Display name of a zone that has neither an NB_Global.name nor a configured name. */
-export const UNNAMED_ZONE = "(no name)";
-
-/** Returns the words for a zone in a sentence. Only the local zone can be configured without a name. */
-export function nameZone(zone: string): string {
-  return zone === UNNAMED_ZONE ? "the local zone" : zone;
 }
 
 /**

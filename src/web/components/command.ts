@@ -1,6 +1,16 @@
 import type { DoctorFinding } from "#analysis/topology/model";
+import type { CtlConnection } from "#core/util/fix-command";
+import { addCtlOptions, formatFixComment } from "#core/util/fix-command";
 import { formatCommandLine } from "#core/util/printable";
 import { h } from "../util/dom.ts";
+
+/** Null in an exported file, which can be opened on a host where the same remote leads to another database. */
+let connections: readonly CtlConnection[] | null = null;
+
+/** Sets the monitor's databases, for the commands that are rendered from now on. */
+export function setCtlConnections(current: readonly CtlConnection[]): void {
+  connections = current;
+}
 
 /** Renders the message for the operator of a peer. Returns null if no peer must act. */
 export function renderContact(contact: DoctorFinding["contact"]): HTMLElement | null {
@@ -28,6 +38,17 @@ export function renderCommand(fix: DoctorFinding["fix"][number]): HTMLElement {
     "p",
     { class: "command" },
     context === "" ? null : h("small", {}, `${isInspection ? "Inspect" : "Run"} ${context}:`),
-    h("code", {}, new Text(formatCommandLine(fix))),
+    h("code", {}, new Text(formatCommand(fix))),
   );
+}
+
+/** In an exported file, a ctl command has a placeholder for its database, and a comment names the zone. */
+function formatCommand(fix: DoctorFinding["fix"][number]): string {
+  const command = addCtlOptions(
+    fix,
+    (database, zone) =>
+      connections?.find((item) => item.database === database && item.zone === zone)?.options,
+  );
+  const isCtlCommand = command !== fix;
+  return formatCommandLine(command) + (connections === null && isCtlCommand ? formatFixComment(fix) : "");
 }

@@ -1,12 +1,10 @@
 /** Reads the data embedded in the HTML page. */
-import type { Topology } from "#analysis/topology/model";
+import type { LivePage, Topology } from "#analysis/topology/model";
 
-/**
- * Returns the ID of a server-sent event, or null for a static page. A live page uses this ID to request all
- * later updates.
- */
-export function readLiveEventId(document: Document): string | null {
-  return document.getElementById("topology")?.dataset.live ?? null;
+/** Returns the data of the monitor that serves the page, or null for a static page. */
+export function readLivePage(document: Document): LivePage | null {
+  const text = document.getElementById("topology")?.dataset.live;
+  return text === undefined ? null : JSON.parse(decodeURIComponent(text));
 }
 
 /** Decodes the base64-encoded, gzipped JSON written by src/commands/icctl/format/topology-html.ts. */

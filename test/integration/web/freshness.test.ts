@@ -288,7 +288,8 @@ test("an export with --switch names its selection on every view, and has the ver
 
 test("the headline of each zone names the zone with the fault, and the broken paths are one click away", async () => {
   await causeFault();
-  const { page } = await exportPage();
+  const { page, data } = await exportPage();
+  expect(data + (await page.locator("main").innerText())).not.toMatch(/unix:|\.sock/);
   await page.getByRole("link", { name: /affected paths$/ }).click();
   await expectEventually(() => page.locator('[data-title="Verdict"]').first().textContent(), "broken");
   for (const zone of ["az1", "az2"]) {

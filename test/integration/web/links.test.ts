@@ -233,7 +233,7 @@ describe("tenants with a transit router, an inner router, awkward names and a fa
       return page.evaluate(() => navigator.clipboard.readText());
     };
     await page.locator(".command code", { hasText: "lrp-set-enabled" }).first().click();
-    expect(await copy()).toBe(`ovn-nbctl lrp-set-enabled '${SPACED_PORT}' enabled`);
+    expect(await copy()).toBe(`ovn-nbctl --db=<REMOTE> lrp-set-enabled '${SPACED_PORT}' enabled  # in az2`);
     await page.keyboard.press("Control+A");
     expect(await copy()).not.toContain("two spaces");
   });

@@ -139,7 +139,9 @@ test("a tenant's fault and a violated assertion are on the first screen, and the
     expect.stringMatching(/^ts-t29: az1\/vpc-t29 must not reach az2\/vpc-t29/),
   ];
   expect(await listSummary(page)).toEqual(expected);
-  expect(await listOnScreen(page.locator(".next-step code"))).toContain(`ovn-nbctl ${enable}`);
+  expect(await listOnScreen(page.locator(".next-step code"))).toContain(
+    `ovn-nbctl --db=<REMOTE> ${enable}  # in az2`,
+  );
   const rows = await listOnScreen(page.locator(".matrix tbody th a"));
   expect(rows.slice(0, 2)).toEqual(["ts-t27", "ts-t29"]);
   expect(await listSwitches(page, "failed")).toEqual(["ts-t27", "ts-t29"]);
@@ -180,7 +182,9 @@ test("a tenant's page has its own state, paths and routes, and blocked paths pre
   const listVerdicts = () => page.locator('[data-title="Verdict"]').allTextContents();
   await open("#/switch/ts-t27", "ts-t27 has failed");
   expect(await listVerdicts()).toEqual(["broken", "broken"]);
-  expect(await listOnScreen(page.locator(".next-step code"))).toEqual([`ovn-nbctl ${enable}`]);
+  expect(await listOnScreen(page.locator(".next-step code"))).toEqual([
+    `ovn-nbctl --db=<REMOTE> ${enable}  # in az2`,
+  ]);
   expect(await page.locator(".command code", { hasText: enable }).count()).toBe(1);
   await page.evaluate(() => dispatchEvent(new Event("beforeprint")));
   expect(await page.locator("svg text").allTextContents()).toContain("ts-t27 (failed)");

@@ -173,7 +173,9 @@ test("shows which routers can reach a prefix and which rule rejects the route", 
     /^Rules that do not reject the route: .*default-route/,
   );
   expect(await stop.textContent()).toContain("ic-route-denylist=10.6.0.0/16");
-  expect(await stop.locator("code").last().textContent()).toMatch(/^ovn-nbctl remove NB_Global /);
+  expect(await stop.locator("code").last().textContent()).toMatch(
+    /^ovn-nbctl --db=<REMOTE> remove NB_Global .* # in mad1$/,
+  );
   // The diagram also marks the missing route.
   expect(await page.locator(".legend").textContent()).toContain("blocked or not connected");
 });

@@ -1,9 +1,10 @@
-// Adds the database to the ctl commands that are printed on the terminal. Without `--db`, a pasted command changes
-// the default database of the shell, which can belong to another zone.
+// Finds the options with which the suggested ctl commands connect to the databases that a command has read.
 
-import { CTL_PROGRAMS } from "#analysis/fixes/fixes";
 import type { DatabaseEndpoint, DeploymentEndpoints } from "#core/connection/endpoints";
+import type { DatabaseName } from "#core/util/default-remotes";
 import { DATABASE_NAMES, getDefaultRemote } from "#core/util/default-remotes";
+import type { CtlConnection } from "#core/util/fix-command";
+import { addCtlOptions } from "#core/util/fix-command";
 import type { Fix, Hint } from "#core/util/problem";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 
@@ -22,24 +23,36 @@ export function getCtlTargets(endpoints: CtlTargets, deployment: DeploymentState
 
 /** Adds the connection options to a ctl command, or `--db=REMOTE` with a placeholder. Other commands are unchanged. */
 export function addCtlTarget<T extends Fix>(fix: T, targets: CtlTargets = { zones: [] }): T {
-  const [program = "", ...args] = fix.argv;
-  const database = DATABASE_NAMES.find((name) => CTL_PROGRAMS[name] === program);
-  if (database === undefined) return fix;
-  const zone = targets.zones.find(({ name }) => name !== null && name === fix.zone);
-  const endpoint = database === "icNb" || database === "icSb" ? targets[database] : zone?.[database];
+  return addCtlOptions(fix, (database, zone) => findCtlOptions(targets, database, zone));
+}
+
+/** Lists the options that `addCtlTarget` adds, for a web page that formats the commands itself. */
+export function listCtlConnections(targets: CtlTargets): CtlConnection[] {
+  const zones = targets.zones.map(({ name }) => name);
+  return DATABASE_NAMES.flatMap((database) =>
+    (database === "nb" || database === "sb" ? zones : [null]).flatMap((zone) => {
+      const options = findCtlOptions(targets, database, zone);
+      return options === undefined ? [] : [{ database, zone, options }];
+    }),
+  );
+}
+
+function findCtlOptions(
+  targets: CtlTargets,
+  database: DatabaseName,
+  zone: string | null,
+): string[] | undefined {
+  const endpoint =
+    database === "icNb" || database === "icSb"
+      ? targets[database]
+      : targets.zones.find(({ name }) => name !== null && name === zone)?.[database];
   // OVN's programs cannot connect through a command, and the command may contain secrets.
-  if (!endpoint || endpoint.commands !== undefined)
-    return {
-      ...fix,
-      argv: [program, "--db=REMOTE", ...args],
-      placeholders: [...(fix.placeholders ?? []), "REMOTE"],
-    };
+  if (!endpoint || endpoint.commands !== undefined) return undefined;
   // The shell that runs the command can have the variables of this process, or lack them.
   const isDefault =
     targets.zones.length <= 1 &&
     [{}, process.env].every((environment) => endpoint.remotes === getDefaultRemote(database, environment));
-  const db = isDefault ? [] : [`--db=${endpoint.remotes}`];
-  return { ...fix, argv: [program, ...db, ...formatTlsArguments(endpoint), ...args] };
+  return [...(isDefault ? [] : [`--db=${endpoint.remotes}`]), ...formatTlsArguments(endpoint)];
 }
 
 /** Like `addCtlTarget`, for a hint. `zone` applies unless the hint has its own. */

@@ -2,6 +2,7 @@ import { createHash } from "node:crypto";
 import { promisify } from "node:util";
 import { gzip } from "node:zlib";
 import type { Topology } from "#analysis/topology/index";
+import type { LivePage } from "#analysis/topology/model";
 
 /** The bundled contents of src/web. */
 interface WebUiAssets {
@@ -10,14 +11,15 @@ interface WebUiAssets {
 }
 
 /**
- * Renders a topology as a self-contained HTML page. Untrusted names appear only in the compressed data, and
+ * Renders a topology as a self-contained HTML page. Untrusted names appear only in the encoded data, and
  * the page's script inserts them as text nodes.
  *
- * @param live an event ID. The page requests the updates that follow this event. Omit it for a static page.
+ * @param live omitted for a static page
  */
-export async function renderHtml(topology: Topology, live?: string): Promise<string> {
+export async function renderHtml(topology: Topology, live?: LivePage): Promise<string> {
   const { script, style } = loadWebUiAssets();
   const data = await promisify(gzip)(JSON.stringify(topology), { level: 9 });
+  const attribute = live === undefined ? "" : ` data-live="${encodeURIComponent(JSON.stringify(live))}"`;
   return `<!doctype html>
 <html lang="en">
 <head>
@@ -31,7 +33,7 @@ export async function renderHtml(topology: Topology, live?: string): Promise<str
 </head>
 <body>
 <noscript>This page requires JavaScript. For a text version, run \`ovn-icctl topology\`.</noscript>
-<script id="topology" type="application/octet-stream"${live === undefined ? "" : ` data-live="${live}"`}>${data.toString("base64")}</script>
+<script id="topology" type="application/octet-stream"${attribute}>${data.toString("base64")}</script>
 <script>${script}</script>
 </body>
 </html>

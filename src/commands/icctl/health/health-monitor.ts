@@ -129,6 +129,11 @@ export class HealthMonitor {
     return this.#report;
   }
 
+  /** The databases that the monitor follows. */
+  get endpoints(): DeploymentEndpoints {
+    return this.#endpoints;
+  }
+
   /** For how many milliseconds the event loop may be blocked now without disturbing a probe. */
   get maxBlockingMs(): number {
     return (performance.now() - (this.#probingSince ?? Number.NEGATIVE_INFINITY)) * MAX_SHARE_OF_PROBE_TIME;

@@ -42,8 +42,8 @@ import type { Severity } from "#core/util/severity";
 import { SEVERITIES } from "#core/util/severity";
 import { suggestArgv, suggestCommand } from "#core/util/suggested-commands";
 import { formatNameList } from "#core/util/summarize-names";
+import { nameZone } from "#core/util/zone-name";
 import { areAllTested } from "#deployment/gateways/tunnel-observations";
-import { nameZone } from "#deployment/state/deployment-state";
 
 /** If no layout fits on a screen, a report with at most this many findings shows all of them. */
 const MAX_FINDINGS = 10;

@@ -5,10 +5,12 @@ import type { MonitorReport } from "#analysis/monitoring/index";
 import { buildMonitorTopology } from "#analysis/monitoring/index";
 import type { Topology } from "#analysis/topology/index";
 import type { ActivityEntry, Confirmation } from "#analysis/topology/model";
+import { getCtlTargets, listCtlConnections } from "#commands/icctl/databases/ctl-target";
 import { renderHtml } from "#commands/icctl/format/topology-html";
 import type { HealthMonitor } from "#commands/icctl/health/health-monitor";
 import { formatError } from "#commands/shared/hints";
 import { formatJsonOutput } from "#commands/shared/json-output";
+import type { CtlConnection } from "#core/util/fix-command";
 import type { HttpRequest, HttpResponse } from "#daemon/http-server";
 import { sendResponse, textResponse } from "#daemon/http-server";
 import { addOwners } from "#operations/inventory/topology-owners";
@@ -36,6 +38,7 @@ const RETRY_DELAY_MS = 100;
 /** A topology, the results that it shows, and the response bodies, which all clients share. */
 interface CachedTopology extends Pick<MonitorReport, "health" | "isComplete"> {
   readonly topology: Topology;
+  readonly connections: readonly CtlConnection[];
   html?: Promise<Buffer>;
   json?: Buffer;
 }
@@ -163,7 +166,8 @@ export class WebUi {
     const event = this.#history.updateTopology(topology);
     if (event !== null) this.#subscribers.broadcast(event);
     this.#lastBuild = { finishedAt: performance.now(), duration: performance.now() - startedAt };
-    this.#cached = { health, isComplete, topology };
+    const connections = listCtlConnections(getCtlTargets(this.#monitor.endpoints, report.deployment));
+    this.#cached = { health, isComplete, topology, connections };
     return this.#cached;
   }
 
@@ -171,9 +175,8 @@ export class WebUi {
     const send = (type: string, body: Buffer) => sendResponse(response, { status: 200, type, body });
     if (request.path === PATHS.page) {
       this.#followedAt = performance.now();
-      cached.html ??= renderHtml(cached.topology, this.#history.initialEventId).then((text) =>
-        Buffer.from(text),
-      );
+      const live = { eventId: this.#history.initialEventId, connections: cached.connections };
+      cached.html ??= renderHtml(cached.topology, live).then((text) => Buffer.from(text));
       send("text/html; charset=utf-8", await cached.html);
     } else if (request.path === PATHS.topology) {
       cached.json ??= Buffer.from(formatJsonOutput("topology", cached.topology));
@@ -189,7 +192,11 @@ export class WebUi {
     const since = headers["last-event-id"]?.toString() ?? query.get("since") ?? "";
     this.#release(response);
     this.#followedAt = performance.now();
-    this.#subscribers.add(response, this.#history.getEventsSince(since, this.#getConfirmation()));
+    const missed = this.#history.getEventsSince(since, this.#getConfirmation());
+    // A change of the topology can give a zone's name to another database.
+    if (missed.some(({ name }) => name === "topology"))
+      missed.unshift({ id: null, name: "connections", data: this.#cached?.connections ?? [] });
+    this.#subscribers.add(response, missed);
     // Closing the page only half-closes the connection.
     const { socket } = response.req;
     if (socket.readableEnded) response.destroy();

@@ -28,7 +28,7 @@ import {
 import { DRAIN_STATE_TEXTS } from "#commands/icctl/format/gateways";
 import type { SelectionOptions } from "#commands/icctl/format/selection";
 import { formatFollowUp, hasSelection } from "#commands/icctl/format/selection";
-import { formatContactLines, listFixNotes } from "#commands/icctl/format/shell-command";
+import { formatContactLines } from "#commands/icctl/format/shell-command";
 import { describeMonitorTimes, describeOnset } from "#commands/icctl/health/monitor-times";
 import type { MonitorTimes } from "#commands/icctl/health/results";
 import type { TerminalPalette, TextStyle } from "#commands/shared/colors";
@@ -45,6 +45,7 @@ import {
 import { formatTextTable } from "#commands/shared/format/table";
 import { describeCronJob } from "#core/model/liveness/cron-job";
 import { formatCountedNoun } from "#core/util/counted-noun";
+import { listFixNotes } from "#core/util/fix-command";
 import { putDistinctFirst } from "#core/util/group-by";
 import { compareNatural } from "#core/util/natural-order";
 import { formatCommandLine, toPrintable } from "#core/util/printable";

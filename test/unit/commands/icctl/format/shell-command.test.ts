@@ -37,4 +37,9 @@ describe.each(SHELLS)("%s", (shell) => {
     const [line = ""] = formatFixLines({ zone: "$(exit 9); exit 9", argv: PRINT_WORDS }, PLAIN_PALETTE);
     expect(readPrintedWords(shell, line.replace("#", ""))).toEqual(["in", "$(exit 9); exit 9"]);
   });
+
+  test("keeps a zone name with line breaks inside the comment", () => {
+    const fix = { zone: "a\necho b\recho c\n", argv: [...PRINT_WORDS, "word"] };
+    expect(readPrintedWords(shell, formatFixLines(fix, PLAIN_PALETTE).join("\n"))).toEqual(["word"]);
+  });
 });
