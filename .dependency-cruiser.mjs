@@ -198,7 +198,7 @@ export default {
       ["run"],
       ["confirmation", "mutes"],
     ]),
-    ...ordered("src/analysis/monitoring", [["shards"], ["losses", "reports"]]),
+    ...ordered("src/analysis/monitoring", [["shards"], ["losses", "reports"], ["incidents"]]),
     ...ordered("src/analysis/explain", [["rules"]]),
     ...ordered("src/analysis/trace", [["state"], ["endpoints"], ["stages"]]),
     ...ordered("src/analysis/reachability", [

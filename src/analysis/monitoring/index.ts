@@ -6,7 +6,9 @@
  * |-----------|--------------------------------------------------------------------------------------------|
  * | `shards`  | Groups of routing domains that are evaluated together, their inputs, and their results     |
  * | `losses`  | The earlier states in which lost paths worked, and the findings that follow from them      |
- * | `reports` | The latest results as a diagnosis, a topology, component states and changes to findings    |
+ * | `reports` | The latest results as a diagnosis, a topology and component states                         |
+ *
+ * `incidents` follows the findings from one report to the next, and records when and why each has ended.
  *
  * Invariants:
  *
@@ -30,10 +32,17 @@ export type { LossRecord, LossRecords } from "./losses/loss-records.ts";
 export { selectRecords } from "./losses/loss-records.ts";
 export { SavedState } from "./shards/saved-state.ts";
 
+// The incidents.
+
+export type { HistoryTiming } from "./incidents/coverage.ts";
+export type { IncidentChange } from "./incidents/incident-history.ts";
+export { IncidentHistory } from "./incidents/incident-history.ts";
+export type { IncidentRecord, StoredHistory } from "./incidents/incident-record.ts";
+export { HISTORY_LIMITS } from "./incidents/incident-store.ts";
+export { selectIncidents } from "./incidents/select-incidents.ts";
+
 // The results.
 
-export type { FindingChange } from "./reports/finding-tracker.ts";
-export { FindingOnsets, FindingTracker } from "./reports/finding-tracker.ts";
 export { listComponentStates, listDatabaseStates, listZoneStates } from "./reports/infrastructure.ts";
 export { buildMonitorDiagnosis } from "./reports/monitor-diagnosis.ts";
 export type { MonitorReport } from "./reports/monitor-report.ts";

@@ -24,11 +24,13 @@ export function listCauses(
   paths: readonly PathGroup[],
 ): TopologyCause[] {
   const faults = findings.flatMap((finding, index): TopologyCause[] => {
-    const { text, paths } = finding;
+    const { text, paths, since } = finding;
     const state = getFindingState(finding);
     if (state === "healthy" || isViolation(finding)) return [];
     const zones = listFindingZones(finding);
-    return [{ state, text, zones, affectedZones: paths?.zones ?? [], finding: index }];
+    return [
+      { state, text, zones, affectedZones: paths?.zones ?? [], finding: index, ...describeCauseOnset(since) },
+    ];
   });
   const unchecked = [...status.zones, ...listTenantFaults(status)].filter(
     ({ state, code }) => state === "unknown" && code === undefined,
@@ -59,6 +61,14 @@ export function listCauses(
     ...all.slice(faults.length + gaps.length),
   ]);
   return sorted.map((cause) => (named.has(cause) ? { ...cause, isMain: true } : cause));
+}
+
+/** Converts `DoctorFinding.since` to the members of a cause. */
+export function describeCauseOnset(
+  since: DoctorFinding["since"],
+): Pick<TopologyCause, "since" | "predatesMonitor"> {
+  if (since === undefined) return {};
+  return since === null ? { predatesMonitor: true } : { since };
 }
 
 const breaksPaths = ({ affectedZones }: TopologyCause) => affectedZones.length > 0;

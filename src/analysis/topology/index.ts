@@ -1,5 +1,6 @@
 /** The topology model that is used by `ovn-icctl topology` and the web UI. */
 export { assembleTopology, buildTopology } from "./build-topology.ts";
+export { describeCauseOnset } from "./causes.ts";
 export type {
   ObjectOwner,
   Topology,

@@ -226,8 +226,10 @@ export interface TopologyCause {
   readonly finding?: number;
   /** Set for the first cause of each fault that the verdict names. */
   readonly isMain?: true;
-  /** When `monitor` first saw the loss of the paths, in ISO 8601 format. Absent unless it has seen them working. */
+  /** When `monitor` first saw the cause, in ISO 8601 format. Absent in a direct read, and with `predatesMonitor`. */
   readonly since?: string;
+  /** Set if the cause already existed when `monitor` started, so that its start is not known. */
+  readonly predatesMonitor?: true;
 }
 
 /** An assertion that the configuration violates. */

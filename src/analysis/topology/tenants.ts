@@ -10,6 +10,7 @@ import type { DeploymentStatus, TenantStatus } from "../status/health.ts";
 import { HEALTH_STATES } from "../status/health.ts";
 import { listNextSteps } from "../status/next-steps.ts";
 import { summarizeTenants } from "../status/verdict.ts";
+import { describeCauseOnset } from "./causes.ts";
 import type { FindingIndex } from "./finding-index.ts";
 import type { PathVerdict, Topology, TopologyTenant } from "./model.ts";
 
@@ -89,11 +90,12 @@ function describeHealth(
   const transits = faults.map((fault): TenantStatus => ({ ...fault, cause: "tenant" }));
   return {
     verdict: summarizeTenants(tenants, paths),
-    causes: selectDistinct(faults, ({ text }) => text).map(({ state, text }) => ({
+    causes: selectDistinct(faults, ({ text }) => text).map(({ state, text, since }) => ({
       state,
       text,
       zones: [],
       affectedZones: [],
+      ...describeCauseOnset(since),
     })),
     nextSteps:
       faults.length === 0 ? [] : listNextSteps({ ...status, zones: [], transits, detachedRouters: [] }),

@@ -17,7 +17,7 @@ const EXCLUDES_FILES = /^--(explain|fix|ovn-trace|probe|watch)(=|$)/;
 
 /** The options that `status` and `doctor` accept together with the URL of a monitor. */
 export const MONITOR_OPTIONS =
-  /^(-v|--(config|fail-on|from|http-token-file|json|switch|timeout|verbose|zone))(=|$)/;
+  /^(-v|--(config|fail-on|from|history|http-token-file|json|switch|timeout|verbose|zone))(=|$)/;
 
 /** Checks whether a value of `--from` names a monitor instead of a file. */
 export function isMonitorUrl(source: string): boolean {

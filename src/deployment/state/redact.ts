@@ -68,7 +68,8 @@ function isContainer(value: unknown): value is object {
   return typeof value === "object" && value !== null;
 }
 
-function redactText(text: string): string {
+/** Replaces the secrets of the URLs in a text, and the details of a command's error. */
+export function redactText(text: string): string {
   return redactUrls(redactCommandError(text));
 }
 

@@ -69,6 +69,7 @@ function renderCause({ topology }: TopologyIndex, cause: TopologyCause): HTMLEle
     // Only a path's verdict decides whether it is broken. The paths of a finding can also be blocked, or gone.
     finding?.paths && renderLink({ view: "paths" }, formatQuantity(finding.paths.count, "affected path")),
     since && h("span", {}, "since ", renderTime(since)),
+    cause.predatesMonitor && h("span", {}, "since before the monitor started"),
     finding && renderLink({ view: "findings", code: finding.code }, finding.code),
   ];
   // An unreadable database gets its own style: the state is only unknown, but it is as urgent as a failure.

@@ -50,7 +50,7 @@ export interface DoctorFinding extends Problem {
   readonly occurrences?: Occurrences;
   /** The next step if a peer must act. `fix` then omits the commands that run in a peer. */
   readonly contact?: PeerContact;
-  /** When a monitor first reported the finding, in ISO 8601 format; null if its first analysis did. Absent in a direct read. */
+  /** When a monitor first saw the fault, in ISO 8601 format; null if it predates the monitor. Absent in a direct read. */
   readonly since?: string | null;
 }
 

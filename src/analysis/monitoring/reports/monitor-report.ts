@@ -25,6 +25,11 @@ export interface MonitorReport {
    * `performance.now`. Absent if no change is deferred.
    */
   readonly deferredSince?: number | undefined;
+  /**
+   * When each unreadable zone, or with the key null an IC database, was lost; see `DoctorFinding.since`. Only
+   * `IncidentHistory.addTimes` sets it.
+   */
+  readonly unreadSince?: ReadonlyMap<string | null, string | null>;
   readonly evaluations: number;
   /** How often a path was retired. */
   readonly retiredPaths: number;

@@ -1,15 +1,13 @@
 /** Presents the results of a `HealthMonitor` as a topology, without running a check or tracing a path. */
-import { listSummarizedPaths } from "#analysis/doctor/assessment/broken-paths";
 import type { Topology } from "#analysis/topology/index";
-import { addMutedCounts, assembleTopology } from "#analysis/topology/index";
-import { PathDivider } from "../shards/path-divider.ts";
+import { addMutedCounts, assembleTopology, describeCauseOnset } from "#analysis/topology/index";
 import { listComponentStates } from "./infrastructure.ts";
 import { buildMonitorDiagnosis } from "./monitor-diagnosis.ts";
 import type { MonitorReport } from "./monitor-report.ts";
 
 /** Builds a topology whose states, findings and path verdicts are those of the metrics. */
 export function buildMonitorTopology(report: MonitorReport): Topology {
-  const { deployment, health } = report;
+  const { deployment, health, unreadSince } = report;
   const { diagnosis } = buildMonitorDiagnosis(report);
   const groups = health.paths.flatMap((domain) => domain.groups);
   const topology = addMutedCounts(
@@ -18,14 +16,13 @@ export function buildMonitorTopology(report: MonitorReport): Topology {
     health.mutedFindings,
   );
   const components = listComponentStates(deployment);
-  const lost = new PathDivider(health.lostPaths);
   return {
     ...topology,
     causes: topology.causes.map((cause) => {
-      const paths = cause.finding === undefined ? undefined : topology.findings[cause.finding]?.paths;
-      const parts = listSummarizedPaths(paths).flatMap((set) => lost.divide(set));
-      const [since] = parts.flatMap(({ match }) => match?.since ?? []).sort();
-      return since === undefined ? cause : { ...cause, since };
+      if (cause.state !== "unknown") return cause;
+      // An unreadable IC database is also the reason why the zones are unknown.
+      const zone = [...cause.zones, null].find((name) => unreadSince?.has(name));
+      return zone === undefined ? cause : { ...cause, ...describeCauseOnset(unreadSince?.get(zone)) };
     }),
     zones: topology.zones.map((topologyZone) => ({
       ...topologyZone,

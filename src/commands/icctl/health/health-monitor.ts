@@ -1,6 +1,6 @@
 import { onAbort } from "ovsdb-client-ts/internal";
 import type { Mute } from "#analysis/doctor/index";
-import type { LossRecords, MonitorReport } from "#analysis/monitoring/index";
+import type { HistoryTiming, LossRecords, MonitorReport } from "#analysis/monitoring/index";
 import {
   excuseReconnectingProcesses,
   IncrementalHealth,
@@ -137,6 +137,17 @@ export class HealthMonitor {
   /** For how many milliseconds the event loop may be blocked now without disturbing a probe. */
   get maxBlockingMs(): number {
     return (performance.now() - (this.#probingSince ?? Number.NEGATIVE_INFINITY)) * MAX_SHARE_OF_PROBE_TIME;
+  }
+
+  /** The times with which an `IncidentHistory` judges the reports of `run`. Read it before calling `run`. */
+  get historyTiming(): HistoryTiming {
+    const { timeout, interval } = this.#options;
+    return {
+      launchedAt: Date.now(),
+      // A process has one timeout to reconnect, and another one to respond to the next probe.
+      settleMs: 2 * getResponseTimeout(timeout),
+      maxSilenceMs: interval + timeout + MAX_DELAY_MS,
+    };
   }
 
   /** Checks whether the results of an analysis are too old to serve. The time is from `performance.now`. */

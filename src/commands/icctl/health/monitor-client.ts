@@ -5,6 +5,7 @@ import commonSchema from "ovn-ic-tools/json-schema/common.json" with { type: "js
 import doctorSchema from "ovn-ic-tools/json-schema/doctor.json" with { type: "json" };
 import monitorSchema from "ovn-ic-tools/json-schema/monitor.json" with { type: "json" };
 import statusSchema from "ovn-ic-tools/json-schema/status.json" with { type: "json" };
+import type { IncidentList } from "#analysis/topology/incidents";
 import { resolveDeploymentEndpoints } from "#commands/shared/databases/endpoints";
 import { CommandError } from "#commands/shared/index";
 import { toTimeoutMs } from "#commands/shared/seconds";
@@ -21,6 +22,7 @@ import { readTokenFile } from "./token-file.ts";
 interface ResultsByCommand {
   readonly status: StatusResults;
   readonly doctor: DoctorResults;
+  readonly incidents: IncidentList;
 }
 
 /** A finding takes about 1 KiB. */
@@ -51,7 +53,7 @@ export async function askMonitor<Name extends keyof ResultsByCommand>(
   const token = httpTokenFile === undefined ? findGeneratedToken(url) : readTokenFile(httpTokenFile);
   const signal = AbortSignal.timeout(toTimeoutMs(options.timeout));
   const monitorOptions = httpTokenFile === undefined ? "--from" : "--from and --http-token-file";
-  let hints = [`to read the databases instead, omit ${monitorOptions}`];
+  let hints = command === "incidents" ? [] : [`to read the databases instead, omit ${monitorOptions}`];
   try {
     const headers: Record<string, string> = token === null ? {} : { authorization: `Bearer ${token}` };
     const response = await httpGet(url, { headers, signal, maxMiB: MAX_RESPONSE_MIB });
@@ -59,6 +61,11 @@ export async function askMonitor<Name extends keyof ResultsByCommand>(
     // The user should correct the request, because a direct read would not report the lost paths.
     if (status === 400) hints = [];
     if (status === 401) hints = [TOKEN_HINT];
+    // A monitor responds to an unknown path with the list of its paths.
+    if (status === 404 && body.includes("/api/v1/status\n") && !body.includes(`/api/v1/${command}\n`)) {
+      hints = ["upgrade the monitor"];
+      throw new Error(`its release does not record ${command}`);
+    }
     // The error page of a proxy can quote the request.
     if (status >= 300)
       throw new Error(describeRejection(url, response, token ? body.replaceAll(token, "TOKEN") : body));

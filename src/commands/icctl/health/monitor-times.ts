@@ -14,7 +14,10 @@ export function describeMonitorTimes(times: MonitorTimes | undefined): string[] 
 
 /** Formats `DoctorFinding.since`, to the second. */
 export function describeOnset(since: string | null): string {
-  return since === null
-    ? "since before the monitor started"
-    : `since ${toPrintable(since.replace(/\.\d+Z$/, "Z"))}`;
+  return since === null ? "since before the monitor started" : `since ${formatTime(since)}`;
+}
+
+/** Formats a monitor's time in ISO 8601, to the second. */
+export function formatTime(time: string): string {
+  return toPrintable(time.replace(/\.\d+Z$/, "Z"));
 }

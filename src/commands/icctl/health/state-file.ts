@@ -1,7 +1,7 @@
 /** Reads and atomically replaces a file of the state directory. A failure is logged, and never stops the monitor. */
 import { randomBytes } from "node:crypto";
 import { constants } from "node:fs";
-import { access, mkdir, open, readdir, rename, rm, writeFile } from "node:fs/promises";
+import { access, mkdir, open, readdir, rename, rm, stat, writeFile } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { describeErrno, getErrno } from "#core/util/system-error";
 import { getStateDirectory } from "./state-directory.ts";
@@ -91,6 +91,23 @@ export class StateFile<T> {
     this.#identity = identity;
     this.#isValid = content !== null;
     return content;
+  }
+
+  /** Returns the identity of this address's most recently written file, for a caller that cannot wait for IC-NB. */
+  async findNewestIdentity(): Promise<string | undefined> {
+    const [prefix, suffix] = [`${this.#address}.`, `.${this.#format.extension}`];
+    let newest: { readonly identity: string; readonly time: number } | undefined;
+    try {
+      for (const name of await readdir(getStateDirectory())) {
+        if (!name.startsWith(prefix) || !name.endsWith(suffix)) continue;
+        const identity = name.slice(prefix.length, -suffix.length);
+        const { mtimeMs: time } = await stat(this.#getPath(identity));
+        if (newest === undefined || time > newest.time) newest = { identity, time };
+      }
+    } catch {
+      // `load` reports a directory that cannot be used.
+    }
+    return newest?.identity;
   }
 
   /** Updates the file in the background. Only the latest content is written, and it must not change afterwards. */

@@ -4,7 +4,6 @@ import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { brokenPath } from "#analysis/doctor/checks/routes/broken-path";
 import { FindingConfirmer } from "#analysis/doctor/index";
 import { KeptBaseline } from "#analysis/monitoring/losses/kept-baseline";
-import { FindingTracker } from "#analysis/monitoring/reports/finding-tracker";
 import { buildMonitorDiagnosis } from "#analysis/monitoring/reports/monitor-diagnosis";
 import { runSteps } from "#core/util/steps";
 import { DeploymentState } from "#deployment/state/deployment-state";
@@ -22,6 +21,7 @@ import {
   POSTPONE_ALL_SHARDS,
   TIMEOUT_MS,
 } from "./follower.ts";
+import { createHistory, listChanges, SETTLE_MS } from "./history-fixtures.ts";
 import { buildTenants, disablePort, dropTraffic, followLoss, listFaults } from "./two-tenants.ts";
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ["performance"] }));
@@ -180,22 +180,21 @@ describe.each(["icNb", "icSb"] as const)("while %s is down", (database) => {
 
   test("the finding of a skipped check clears only after the outage", () => {
     const follower = followLoss((fixture) => fixture.stopController("az1"));
-    const tracker = new FindingTracker(({ code }) => code === "IC0215");
-    expect(tracker.takeChanges(follower.report)).toMatchObject([{ change: "added" }]);
-    expect(tracker.takeChanges(follower.change(buildOutage()).report)).toEqual([]);
-    expect(tracker.takeChanges(follower.change(buildTenants()).report)).toMatchObject([
-      { change: "removed" },
-    ]);
+    const history = createHistory();
+    expect(listChanges(history, follower.report)).toEqual(["open IC0215"]);
+    expect(listChanges(history, follower.change(buildOutage()).advance(SETTLE_MS).report)).toEqual([]);
+    listChanges(history, follower.change(buildTenants()).report);
+    expect(listChanges(history, follower.advance(SETTLE_MS).report)).toEqual(["repaired IC0215"]);
   });
 
   test("an overdue change is not cleared when the outage ends", () => {
     const stuck = buildDeployment(forgetRoutes);
     const follower = new Follower(stuck).advance(TIMEOUT_MS);
     const { codes } = follower;
-    const tracker = new FindingTracker(({ severity }) => severity !== "note");
-    expect(tracker.takeChanges(follower.report)).not.toEqual([]);
+    const history = createHistory();
+    expect(listChanges(history, follower.report)).not.toEqual([]);
     follower.change(omitDatabases(stuck, database)).advance(TIMEOUT_MS);
-    expect(tracker.takeChanges(follower.change(stuck).report)).toEqual([]);
+    expect(listChanges(history, follower.change(stuck).report)).toEqual([]);
     expect(follower.codes).toEqual(codes);
   });
 

@@ -4,7 +4,6 @@ import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import type { Mute } from "#analysis/doctor/index";
 import { DOCTOR_CHECKS, FindingConfirmer, groupByCause, runChecks } from "#analysis/doctor/index";
 import { KeptBaseline } from "#analysis/monitoring/losses/kept-baseline";
-import { FindingOnsets } from "#analysis/monitoring/reports/finding-tracker";
 import { listZoneStates } from "#analysis/monitoring/reports/infrastructure";
 import { buildMonitorDiagnosis } from "#analysis/monitoring/reports/monitor-diagnosis";
 import type { MonitorReport } from "#analysis/monitoring/reports/monitor-report";
@@ -26,6 +25,7 @@ import { down, record } from "../doctor/cases/tunnels.ts";
 import { buildTenantFixture, getTenantNames, releasePort } from "../doctor/tenant-fixture.ts";
 import { addVms, createDeploymentWithVms } from "../trace/fixtures.ts";
 import { DAY_MS, diagnoseDirectly, Follower, listCodes, summarizeResults, TIMEOUT_MS } from "./follower.ts";
+import { createHistory } from "./history-fixtures.ts";
 import { disablePort, dropTraffic, listFaults } from "./two-tenants.ts";
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ["performance"] }));
@@ -55,11 +55,11 @@ test("a finding about a gateway counts the paths of all shards", () => {
 
 test("a finding of the first analysis has no time, also after a mute, until it clears and returns", () => {
   const follower = new Follower(buildDeployment(disablePort));
-  const onsets = new FindingOnsets();
+  const history = createHistory();
   const observe = () => {
     const { report } = follower.advance(TIMEOUT_MS);
-    onsets.update(report);
-    return onsets.addTimes(report).health.findings.find(({ code }) => code === "IC0412")?.since;
+    history.update(report);
+    return history.addTimes(report).health.findings.find(({ code }) => code === "IC0412")?.since;
   };
   expect(observe()).toBeNull();
   const ids = follower.report.health.findings.map(({ id }) => id);
@@ -139,14 +139,14 @@ test("IC0426 names the ports of all shards, as one cause", () => {
 test("a change that is pending at the start prolongs the start, and its finding has no time", () => {
   expect(new Follower().report.isStarting).toBe(false);
   const follower = new Follower(buildDeployment(addRouter("a"))).advance(TIMEOUT_MS - 1);
-  const onsets = new FindingOnsets();
-  onsets.update(follower.report);
+  const history = createHistory();
+  history.update(follower.report);
   expect(follower.report.isStarting).toBe(true);
   // A later change does not prolong it further.
   const { report } = follower.change(buildDeployment(addRouter("a"), addRouter("b"))).advance(1);
-  onsets.update(report);
+  history.update(report);
   expect(report.isStarting).toBe(false);
-  expect(onsets.addTimes(report).health.findings.find(({ code }) => code === "IC0209")?.since).toBeNull();
+  expect(history.addTimes(report).health.findings.find(({ code }) => code === "IC0209")?.since).toBeNull();
 });
 
 test("the topology shows a pending change only when it is overdue", () => {

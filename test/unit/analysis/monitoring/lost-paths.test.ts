@@ -2,7 +2,6 @@
 
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { KeptBaseline } from "#analysis/monitoring/losses/kept-baseline";
-import { FindingTracker } from "#analysis/monitoring/reports/finding-tracker";
 import { listZoneStates } from "#analysis/monitoring/reports/infrastructure";
 import { buildMonitorDiagnosis } from "#analysis/monitoring/reports/monitor-diagnosis";
 import { buildMonitorTopology } from "#analysis/monitoring/reports/monitor-topology";
@@ -16,6 +15,7 @@ import { buildTenantFixture, getTenantNames } from "../doctor/tenant-fixture.ts"
 import { addPolicy, addRoutedNetworks } from "../reachability/fixtures.ts";
 import { createDeploymentWithVms } from "../trace/fixtures.ts";
 import { DAY_MS, Follower, POSTPONE_ALL_SHARDS, TIMEOUT_MS } from "./follower.ts";
+import { createHistory, listChanges, SETTLE_MS } from "./history-fixtures.ts";
 import { buildTenants, disablePort, dropTraffic, followLoss, listFaults } from "./two-tenants.ts";
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ["performance"] }));
@@ -28,7 +28,7 @@ test("a policy that blocks a working path fails its tenant after the timeout, un
   const { verdict, causes, nextSteps } = buildMonitorTopology(follower.report);
   expect(verdict.text).toBe("1 of 2 transit switches has failed: ts2; 2 paths are broken");
   expect(causes).toMatchObject([
-    { text: expect.stringMatching(/^2 paths lost \(closed\): .*policy/), since: expect.any(String) },
+    { text: expect.stringMatching(/^2 paths lost \(closed\): .*policy/) },
   ]);
   expect(nextSteps[0]?.fix.at(-1)?.argv).toContain("mute");
   expect(listFaults(follower)).toEqual(["ts2 failed IC0655"]);
@@ -116,18 +116,19 @@ test("the undo of a policy's edit loses the path to a network that was added aft
 
 test("a finding does not clear while the NB at either end of its paths cannot be read", () => {
   const follower = followLoss(dropTraffic(2));
-  const tracker = new FindingTracker(({ code }) => code === "IC0655");
+  const history = createHistory();
   const follow = (state: DeploymentState) =>
-    tracker.takeChanges(follower.change(state).advance(TIMEOUT_MS).report).map(({ change }) => change);
+    listChanges(history, follower.change(state).advance(TIMEOUT_MS).report);
   const fixture = buildTenantFixture(2);
   dropTraffic(2)(fixture);
   const { dumps } = fixture;
-  expect(follow(new DeploymentState(dumps))).toEqual(["added"]);
+  expect(follow(new DeploymentState(dumps))).toEqual(["open IC0655"]);
   for (const down of dumps.zones) {
     const zones = dumps.zones.map((zone) => (zone === down ? { ...zone, nb: buildUnreachable("nb") } : zone));
     expect(follow(new DeploymentState({ ...dumps, zones }))).toEqual([]);
   }
-  expect(follow(buildTenants())).toEqual(["removed"]);
+  follow(buildTenants());
+  expect(listChanges(history, follower.advance(SETTLE_MS).report)).toEqual(["repaired IC0655"]);
 });
 
 test("after an outage of NB, the analysis is incomplete until an earlier loss is compared again", () => {
@@ -201,11 +202,10 @@ test("a zone that stops learning routes is cut off, although an error reports it
   expect(listFaults(restarted.advance(TIMEOUT_MS).advance(TIMEOUT_MS))).toEqual(["az1 failed IC0656"]);
 });
 
-test("a path that breaks keeps its own finding, with the time of the loss", () => {
+test("a path that breaks keeps its own finding", () => {
   const follower = followLoss(disablePort);
   expect(follower.losses).toEqual(["IC0655 az2"]);
   expect(listFaults(follower)).toEqual(["ts1 failed IC0412"]);
-  expect(buildMonitorTopology(follower.report).causes[0]).toMatchObject({ since: expect.any(String) });
 });
 
 test("a mute of the finding of a broken path also hides its loss", () => {

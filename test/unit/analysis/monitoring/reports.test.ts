@@ -1,11 +1,8 @@
 /** Tests the views of a monitor's report. */
 import { expect, test } from "vitest";
-import type { DoctorFinding } from "#analysis/doctor/index";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import {
   buildMonitorDiagnosis,
-  FindingOnsets,
-  FindingTracker,
   listComponentStates,
   listDatabaseStates,
   listStateFaults,
@@ -23,47 +20,6 @@ import { createFinding, createReport } from "./summary-fixtures.ts";
 type Gap = HealthSummary["skipped"][number];
 
 const GAP: Gap = { zone: "az1", reason: "NB cannot be read", failed: true, checks: ["IC0655"] };
-
-test("the tracker reports a followed finding when it appears, changes its severity and clears", () => {
-  const tracker = new FindingTracker(({ severity }) => severity !== "note");
-  const follow = (...findings: DoctorFinding[]) =>
-    tracker.takeChanges(createReport({ findings })).map(({ change, finding }) => `${change} ${finding.id}`);
-  const [a, b] = [createFinding("a", { severity: "warning" }), createFinding("b")];
-  expect(follow(a, b, createFinding("c", { severity: "note" }))).toEqual(["added b", "added a"]);
-  expect(follow(a, b)).toEqual([]);
-  expect(follow(createFinding("a"))).toEqual(["added a", "removed b"]);
-  expect(follow(createFinding("a"))).toEqual([]);
-});
-
-test.each<[string, boolean, string, Partial<Gap>, boolean?]>([
-  ["its zone was not read", false, "az1", {}],
-  ["another zone was not read", true, "az2", {}],
-  ["its check was skipped without a failure", true, "az1", { failed: false }],
-  ["the analysis is incomplete", false, "az2", {}, false],
-  ["its check was skipped in all zones", false, "az1", { zone: null }],
-  ["another check was skipped in all zones", true, "az1", { zone: null, checks: ["IC0654"] }],
-  ["its zone is missing during an outage", false, "peer", { zone: null, checks: ["IC0654"] }],
-])("if %s, an absent finding has cleared: %s", (_, expected, zone, gap, isComplete = true) => {
-  const tracker = new FindingTracker(() => true);
-  tracker.takeChanges(createReport({ findings: [createFinding("a", { zone })] }));
-  const changes = tracker.takeChanges(createReport({ skipped: [{ ...GAP, ...gap }] }, { isComplete }));
-  expect(changes.map(({ change }) => change)).toEqual(expected ? ["removed"] : []);
-});
-
-test("a finding has no time if it appears during the start, or returns after its zone was unreadable", () => {
-  const onsets = new FindingOnsets();
-  const [a, b] = [createFinding("a"), createFinding("b")];
-  onsets.update(createReport({}, { isStarting: true }));
-  expect(onsets.startedAt).toBeNull();
-  onsets.update(createReport({ findings: [a] }));
-  onsets.update(createReport({ skipped: [GAP] }));
-  const report = createReport({ findings: [a, b] });
-  onsets.update(report);
-  expect(onsets.addTimes(report).health.findings.map(({ since }) => since)).toEqual([
-    null,
-    expect.any(String),
-  ]);
-});
 
 test.each([
   ["healthy", true, "healthy"],

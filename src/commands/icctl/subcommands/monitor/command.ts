@@ -4,6 +4,7 @@ import type { DeploymentOptions } from "#commands/icctl/databases/read-deploymen
 import { addDeploymentOptions } from "#commands/icctl/databases/read-deployment";
 import { followMuteFile } from "#commands/icctl/files/mute-file";
 import { DEFAULT_INTERVAL_SECONDS, HealthMonitor } from "#commands/icctl/health/health-monitor";
+import { IncidentRecorder } from "#commands/icctl/health/incident-recorder";
 import { LOSS_FORMAT } from "#commands/icctl/health/loss-file-format";
 import type { StateFormat } from "#commands/icctl/health/state-file";
 import { StateFile } from "#commands/icctl/health/state-file";
@@ -59,8 +60,11 @@ async function runMonitor(options: MonitorOptions): Promise<number> {
   });
   const signals = new TerminationSignals();
   try {
-    const webUi = new WebUi(monitor, new ResultsApi(monitor));
-    await serve(monitor, webUi, access, options, signals.abortSignal).finally(() => webUi.close());
+    const recorder = new IncidentRecorder(monitor.historyTiming, (format) =>
+      selectStateFile(format, options.metricsListen),
+    );
+    const webUi = new WebUi(monitor, new ResultsApi(monitor, recorder));
+    await serve(monitor, recorder, webUi, access, options, signals.abortSignal).finally(() => webUi.close());
     return EXIT_STATUS.ok;
   } finally {
     signals.release();
@@ -78,6 +82,7 @@ function selectStateFile<T>(format: StateFormat<T>, metricsListen: string): Stat
 
 async function serve(
   monitor: HealthMonitor,
+  recorder: IncidentRecorder,
   webUi: WebUi,
   access: WebAccess,
   { metricsListen, metricsHost }: MonitorOptions,
@@ -97,10 +102,13 @@ async function serve(
     webUi.addEvent(line);
   });
   const onUpdate = (report: MonitorReport) => {
-    logTransitions(report);
+    logTransitions(report, recorder.update(report));
     webUi.update(report);
   };
-  await monitor.run(signal, onUpdate).finally(() => {
+  await recorder.load(signal);
+  await monitor.run(signal, onUpdate).finally(async () => {
+    // The address stays in use until the last write, so that the next monitor reads the final history.
+    await recorder.close();
     access.withdraw?.();
     server.close();
   });

@@ -1,42 +1,33 @@
-/** Logs the errors and the causes of broken and lost paths as they appear and disappear, because the metrics do not include their text. */
+/** Logs the changes of the incidents and the unreadable databases, because the metrics do not include their text. */
 
-import type { MonitorReport } from "#analysis/monitoring/index";
-import { FindingTracker, listDatabaseStates } from "#analysis/monitoring/index";
+import type { IncidentChange, MonitorReport } from "#analysis/monitoring/index";
+import { listDatabaseStates } from "#analysis/monitoring/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
-import { suggestCommand } from "#core/util/suggested-commands";
 import { isPeer } from "#deployment/state/deployment-state";
 
 /** One fault of a gateway can cause an error for each of 1,000 tenants. */
-const MAX_LINES_PER_UPDATE = 10;
+const MAX_LINES_PER_UPDATE = 50;
 
-/** Returns a function that logs the differences between each report and the previous one. */
-export function createTransitionLog(log: (line: string) => void): (report: MonitorReport) => void {
-  const findings = new FindingTracker(
-    ({ severity, degrades }) =>
-      severity === "error" || degrades === "paths-broken" || degrades === "paths-lost",
-  );
+/** Returns a function that must be called with each report, and with the changes that the history has found in it. */
+export function createTransitionLog(
+  log: (line: string) => void,
+): (report: MonitorReport, changes: readonly IncidentChange[]) => void {
   let knownErrors = new Map<string, string>();
-  return (report) => {
-    const { deployment } = report;
+  return ({ deployment }, changes) => {
     const locate = (zone: string | null, text: string) =>
       zone === null ? text : `${isPeer(deployment.zones.get(zone)) ? "peer " : ""}${zone}: ${text}`;
     const errors = new Map<string, string>();
     for (const { zone, name, error } of listDatabaseStates(deployment))
       if (error !== null) errors.set(locate(zone, name), locate(zone, `cannot read ${name}: ${error}`));
-    const lines = [
-      ...[...errors].flatMap(([id, text]) => (knownErrors.has(id) ? [] : `error: ${text}`)),
-      ...[...knownErrors].flatMap(([id, text]) => (errors.has(id) ? [] : `no longer reported: ${text}`)),
-      ...findings
-        .takeChanges(report)
-        .map(
-          ({ change, finding: { severity, code, zone, text } }) =>
-            `${change === "added" ? severity : "no longer reported"}: ${code} ${locate(zone, text)}`,
-        ),
-    ];
+    for (const [id, text] of errors) if (!knownErrors.has(id)) log(`error: ${text}`);
+    for (const [id, text] of knownErrors) if (!errors.has(id)) log(`no longer reported: ${text}`);
     knownErrors = errors;
-    for (const line of lines.slice(0, MAX_LINES_PER_UPDATE)) log(line);
-    const omitted = lines.length - MAX_LINES_PER_UPDATE;
+    for (const { finding, zone, reason } of changes.slice(0, MAX_LINES_PER_UPDATE))
+      log(`${reason ?? finding.severity}: ${finding.code} ${locate(zone, finding.text)}`);
+    const omitted = changes.length - MAX_LINES_PER_UPDATE;
     if (omitted > 0)
-      log(`${formatCountedNoun(omitted, "more change")} omitted; run ${suggestCommand("doctor")}`);
+      log(
+        `${formatCountedNoun(omitted, "more change")} not logged; run ovn-icctl status --from URL --history`,
+      );
   };
 }

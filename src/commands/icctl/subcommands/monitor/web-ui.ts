@@ -97,7 +97,6 @@ export class WebUi {
 
   /** Sends the changes to the subscribers, and responds to the waiting requests. */
   update(report: MonitorReport): void {
-    this.#results.update(report);
     clearTimeout(this.#retry);
     this.#retry = undefined;
     if (this.#waiting.size > 0 || this.#isFollowed) {
@@ -162,7 +161,7 @@ export class WebUi {
     const startedAt = performance.now();
     const pause = Math.min(duration * PAUSE_FACTOR, MAX_PAUSE_MS);
     if (startedAt < finishedAt + pause || duration > this.#monitor.maxBlockingMs) return null;
-    const topology = addOwners(report.deployment, buildMonitorTopology(report));
+    const topology = addOwners(report.deployment, buildMonitorTopology(this.#results.addTimes(report)));
     const event = this.#history.updateTopology(topology);
     if (event !== null) this.#subscribers.broadcast(event);
     this.#lastBuild = { finishedAt: performance.now(), duration: performance.now() - startedAt };

@@ -24,6 +24,7 @@ export interface StatusCommandOptions extends ComparisonOptions, MonitorSourceOp
   readonly verbose?: boolean;
   readonly probe?: boolean;
   readonly watch?: boolean;
+  readonly history?: boolean;
   readonly failOn: FailOnSeverity;
 }
 

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from "node:timers/promises";
-import { Command } from "commander";
+import { Command, Option } from "commander";
 import { addScopeOptions } from "#commands/icctl/databases/scope-options";
 import { reportUnreadableDatabases, selectZoneDumps } from "#commands/icctl/databases/unreadable-zones";
 import { baselineOption } from "#commands/icctl/health/baseline";
@@ -31,6 +31,12 @@ export function statusCommand(): Command {
     .addOption(baselineOption())
     .option("--probe", "Increment the sequence numbers, to test that changes propagate")
     .option("--watch", "Refresh the output after each change, until interrupted")
+    .addOption(
+      new Option("--history", "List the incidents that the monitor at --from URL has recorded").conflicts([
+        "failOn",
+        "watch",
+      ]),
+    )
     .option("--json", "Print JSON")
     .addOption(failOnOption());
   return addSourceOptions(addScopeOptions(command)).action((options: StatusCommandOptions) =>
@@ -50,6 +56,12 @@ async function printMonitorStatus(options: StatusCommandOptions): Promise<number
 }
 
 async function runStatus(options: StatusCommandOptions): Promise<number> {
+  if (options.history === true) {
+    if (asksMonitor(options)) return (await import("./history.ts")).printHistory(options);
+    throw new CommandError("--history requires --from URL: only a monitor records incidents", {
+      hints: ["pass the monitor's address, by default --from http://127.0.0.1:9477"],
+    });
+  }
   if (asksMonitor(options)) return printMonitorStatus(options);
   if (options.probe === true && options.from !== undefined)
     throw new CommandError("--probe cannot be used with --from");

@@ -1,7 +1,6 @@
-import { getFindingState } from "#analysis/doctor/index";
 import type { ChangeEvent, ExplainedChange } from "#analysis/events/index";
-import type { FindingChange } from "#analysis/monitoring/index";
-import { FindingTracker } from "#analysis/monitoring/index";
+import type { IncidentChange } from "#analysis/monitoring/index";
+import { IncidentHistory } from "#analysis/monitoring/index";
 import { followMuteFile } from "#commands/icctl/files/mute-file";
 import { DEFAULT_INTERVAL_SECONDS, HealthMonitor } from "#commands/icctl/health/health-monitor";
 import { getConnections } from "#commands/shared/databases/connections";
@@ -28,31 +27,33 @@ export async function followFindings(
       writeEscaped(2, `ovn-icctl watch: warning: ${toPrintable(line)}\n`),
     ),
   });
-  const tracker = new FindingTracker((finding) => getFindingState(finding) !== "healthy");
+  const history = new IncidentHistory(monitor.historyTiming);
   await monitor
     .run(signal, (report) => {
-      const changes = tracker.takeChanges(report);
+      const changes = history.update(report);
       if (changes.length > 0) onEvents(buildFindingEvents(changes, new Date().toISOString()));
     })
     .finally(() => monitor.close());
 }
 
 /** Builds separate events for each check, so that the summary of a burst hides no other fault. */
-function buildFindingEvents(changes: readonly FindingChange[], at: string): ChangeEvent[] {
-  const groups = groupByKeys(changes, ({ change, finding }) => [`${change} ${finding.code} ${finding.zone}`]);
+function buildFindingEvents(changes: readonly IncidentChange[], at: string): ChangeEvent[] {
+  const groups = groupByKeys(changes, ({ reason, finding, zone }) => [
+    `${reason === null} ${finding.code} ${zone}`,
+  ]);
   return [...groups.values()].flatMap((group): ChangeEvent[] => {
     const [first] = group;
     if (first === undefined) return [];
-    const { change, finding } = first;
-    return [{ at, kind: "finding", zone: finding.zone, change, resources: group.map(toResource) }];
+    const change = first.reason === null ? "added" : "removed";
+    return [{ at, kind: "finding", zone: first.zone, change, resources: group.map(toResource) }];
   });
 }
 
-function toResource({ change, finding, transits, tenants }: FindingChange): ExplainedChange {
+function toResource({ reason, finding, transits, tenants }: IncidentChange): ExplainedChange {
   const undivided = transits.filter((name) => !tenants.some(({ transit }) => transit === name));
   return {
     name: finding.id,
-    ...(change === "added" ? { new: finding.severity } : { old: finding.severity }),
+    ...(reason === null ? { new: finding.severity } : { old: finding.severity }),
     tenants: [
       ...undivided.map((transit) => ({ transit, tag: null })),
       ...tenants.map(({ transit, tag, tenantName }) => ({ transit, tag, tenant: tenantName })),

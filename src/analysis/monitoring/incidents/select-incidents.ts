@@ -1,0 +1,63 @@
+/** Applies `--zone` and `--switch` to a history. */
+
+import { selectTransitStatuses } from "#analysis/status/selected-findings";
+import type { IncidentList } from "#analysis/topology/incidents";
+import { requireKnownNames } from "#core/util/known-names";
+import { ProblemError } from "#core/util/problem";
+import { selectDomains } from "#deployment/scope/select-domains";
+import type { MonitorReport } from "../reports/monitor-report.ts";
+import type { IncidentRecord, StoredHistory } from "./incident-record.ts";
+import { toIncident } from "./incident-record.ts";
+
+/**
+ * Returns the incidents that concern the selection. As in `status`, those of the IC databases concern every zone, and
+ * those of a zone every tenant. An empty list selects all. A name may be that of a deleted zone or tenant.
+ *
+ * @throws ProblemError if neither the deployment nor an incident has a name
+ */
+export function selectIncidents(
+  report: MonitorReport,
+  { completeSince, gaps, incidents }: StoredHistory,
+  { zones, switches }: Readonly<Record<"zones" | "switches", readonly string[]>>,
+): IncidentList {
+  if (zones.length > 0 && report.deployment.isAvailable("icSb")) {
+    const known = new Set([
+      ...report.deployment.zones.keys(),
+      ...incidents.flatMap((own) => own.zones ?? []),
+    ]);
+    requireKnownNames("zone", zones, known);
+  }
+  const isInZones = ({ zones: own = [] }: IncidentRecord) =>
+    zones.length === 0 || own.length === 0 || own.some((zone) => zones.includes(zone));
+  const current = new Set(switches.flatMap((name) => listCurrentTenants(report, name, incidents)));
+  const isOfTenants = (incident: IncidentRecord) =>
+    switches.length === 0 ||
+    !incident.isTenantFault ||
+    incident.tenants.some((tenant) => current.has(tenant) || switches.some((name) => overlaps(tenant, name)));
+  return { completeSince, gaps, incidents: incidents.filter(isInZones).filter(isOfTenants).map(toIncident) };
+}
+
+/** Lists the tenants that `status --switch` shows for a name, such as the other switches of its routers. */
+function listCurrentTenants(
+  { deployment, health }: MonitorReport,
+  name: string,
+  incidents: readonly IncidentRecord[],
+): string[] {
+  try {
+    const selected = selectDomains(deployment, { switches: [name] });
+    return selectTransitStatuses(selected, health.tenants).map((tenant) => tenant.name);
+  } catch (error) {
+    const isRecorded = incidents.some(({ tenants }) => tenants.some((own) => isPartOf(own, name)));
+    if (error instanceof ProblemError && isRecorded) return [];
+    throw error;
+  }
+}
+
+function overlaps(left: string, right: string): boolean {
+  return isPartOf(left, right) || isPartOf(right, left);
+}
+
+/** The name of a tenant on a shared transit starts with the name of that transit. */
+function isPartOf(tenant: string, name: string): boolean {
+  return tenant === name || tenant.startsWith(`${name}/`);
+}

@@ -1,0 +1,101 @@
+/** The formats of the files in which a monitor keeps its history; see FILES in ovn-icctl-monitor(8). */
+import type { IncidentRecord, StoredHistory } from "#analysis/monitoring/index";
+import { HISTORY_LIMITS } from "#analysis/monitoring/index";
+import type { PathNetwork, PathSet } from "#analysis/paths/paths";
+import type { MonitorGap } from "#analysis/topology/incidents";
+import { is } from "#core/util/arguments";
+import { SEVERITIES } from "#core/util/severity";
+import type { StateFormat } from "./state-file.ts";
+
+const VERSION = 1;
+
+/** Shows that a monitor was running after it had last changed its history. */
+export interface Heartbeat {
+  /** The `savedAt` of the history that was current then. */
+  readonly savedAt: string;
+  readonly aliveAt: string;
+}
+
+const TIME = is.matching<string>(
+  "a time",
+  (value) => typeof value === "string" && !Number.isNaN(Date.parse(value)),
+);
+const NAMES = is.required(is.array(is.string));
+const NETWORKS = is.required(
+  is.array(
+    is.object<PathNetwork>({
+      zone: is.required(is.string),
+      router: is.required(is.nullable(is.string)),
+      switch: is.string,
+      prefix: is.name,
+    }),
+  ),
+);
+const INCIDENT = is.object<IncidentRecord>({
+  finding: is.required(
+    is.object<IncidentRecord["finding"]>({
+      id: is.name,
+      code: is.name,
+      severity: is.required(is.oneOf(...SEVERITIES)),
+      text: is.required(is.string),
+    }),
+  ),
+  zone: is.required(is.nullable(is.string)),
+  zones: NAMES,
+  tenants: NAMES,
+  isTenantFault: is.required(is.boolean),
+  start: is.required(TIME),
+  startedAfter: is.nullable(TIME),
+  end: is.required(is.nullable(TIME)),
+  endedAfter: TIME,
+  reason: is.required(is.nullable(is.oneOf("repaired", "muted", "retired"))),
+  count: is.required(is.number),
+  occurrence: is.object<NonNullable<IncidentRecord["occurrence"]>>({
+    code: is.name,
+    zones: NAMES,
+    transits: NAMES,
+    paths: is.required(is.array(is.object<PathSet>({ sources: NETWORKS, destinations: NETWORKS }))),
+    causes: NAMES,
+    since: is.required(is.nullable(TIME)),
+    lastSeenAt: TIME,
+  }),
+});
+const HISTORY = is.object<StoredHistory>({
+  savedAt: is.required(TIME),
+  completeSince: is.required(TIME),
+  gaps: is.required(is.array(is.object<MonitorGap>({ start: is.required(TIME), end: is.required(TIME) }))),
+  incidents: is.required(is.array(INCIDENT)),
+});
+const HEARTBEAT = is.object<Heartbeat>({ savedAt: is.required(TIME), aliveAt: is.required(TIME) });
+
+/** The file of the incidents. It is written only when they change, and at the stop. */
+export const INCIDENT_FORMAT: StateFormat<StoredHistory> = {
+  extension: "incidents",
+  subject: "incidents",
+  // A character takes up to three bytes, and the rest is room for the gaps.
+  maxBytes: 4 * HISTORY_LIMITS.chars,
+  decode: (text) => decode<StoredHistory>(text, HISTORY),
+  encode,
+};
+
+/** The file of the heartbeat. It is separate, so that an idle monitor does not write all incidents again. */
+export const HEARTBEAT_FORMAT: StateFormat<Heartbeat> = {
+  extension: "alive",
+  subject: "run times",
+  maxBytes: 1024,
+  decode: (text) => decode<Heartbeat>(text, HEARTBEAT),
+  encode,
+};
+
+function encode(content: object): { text: string } {
+  return { text: `${JSON.stringify({ version: VERSION, ...content })}\n` };
+}
+
+function decode<T>(text: string, check: (value: unknown, name: string) => string | undefined): T {
+  const { version, ...content }: { version?: unknown } = Object(JSON.parse(text));
+  if (version !== VERSION) throw new Error(`unsupported format version ${JSON.stringify(version)}`);
+  const error = check(content, "file");
+  if (error !== undefined) throw new Error(error);
+  // The cast is safe because the rule has checked every member.
+  return content as T;
+}
