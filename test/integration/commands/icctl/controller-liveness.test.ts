@@ -133,7 +133,7 @@ test("attach succeeds in a cron zone, and status and monitor report the change o
   await expectEventually(async () => Object.keys(await monitor.read("ovn_ic_overdue_changes")), ["az1"]);
   expect((await monitor.read("ovn_ic_cron_last_run_age_seconds")).az1).toBeGreaterThan(86_400);
   await runSyncCommand(sandbox, "--cron=600");
-  await waitUntil(() => monitor.readLog().includes("no longer reported: IC0206"), "the error ends");
+  await waitUntil(() => monitor.readLog().includes("repaired: IC0206"), "the error ends");
 });
 
 test("an overdue job degrades an idle zone, also in a snapshot, and stops wait and attach", async () => {

@@ -27,9 +27,7 @@ test("a policy that blocks a working path fails its tenant after the timeout, un
   expect(follower.advance(1).losses).toEqual(["IC0655 az1"]);
   const { verdict, causes, nextSteps } = buildMonitorTopology(follower.report);
   expect(verdict.text).toBe("1 of 2 transit switches has failed: ts2; 2 paths are broken");
-  expect(causes).toMatchObject([
-    { text: expect.stringMatching(/^2 paths lost \(closed\): .*policy/) },
-  ]);
+  expect(causes).toMatchObject([{ text: expect.stringMatching(/^2 paths lost \(closed\): .*policy/) }]);
   expect(nextSteps[0]?.fix.at(-1)?.argv).toContain("mute");
   expect(listFaults(follower)).toEqual(["ts2 failed IC0655"]);
   expect(follower.change(buildTenants()).losses).toEqual([]);

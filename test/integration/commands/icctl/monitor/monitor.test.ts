@@ -143,7 +143,7 @@ test("a disabled port is reported for its tenant, and the other shards are not e
   expect(await monitor.read("ovn_ic_analysis_timestamp_seconds")).toEqual(analyzedAt);
   expect(await monitor.stop()).toBe(0);
   expect(monitor.readLog()).toMatch(
-    /: error: IC0412 az1: router port lrp-vpc-t7-ts-t7 .*: no longer reported: IC0412 /s,
+    /: error: IC0412 az1: router port lrp-vpc-t7-ts-t7 .*: repaired: IC0412 /s,
   );
 });
 

@@ -1,10 +1,11 @@
 // Tests what `ovn-icctl monitor` reports after its own restart, a zone's rename, and a restart of a zone's SB.
 import { once } from "node:events";
-import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, watch, writeFileSync } from "node:fs";
 import type { AddressInfo } from "node:net";
 import { createServer } from "node:net";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
+import type { IncidentList } from "#analysis/topology/incidents";
 import { joinCtlCommands } from "#sandbox/command-line";
 import { describeTenant } from "#sandbox/layouts/tenants";
 import type { RunningMonitor } from "#test/harness/icctl/monitor";
@@ -67,6 +68,73 @@ test("a restart keeps the current losses, and ends the one that was repaired mea
   await expectFaults(third, {});
   await third.stop();
   expect(readdirSync(directory).filter((name) => name.endsWith(".losses"))).toEqual([]);
+});
+
+test("a monitor that is killed while it writes its history loses no earlier incident", async () => {
+  const { start, env, directory, file: lossFile } = await createService();
+  const file = lossFile.replace(/losses$/, "incidents");
+  const { routerPort } = describeTenant(1, { name: "az1", n: 1 });
+  const setPort = (state: string) => nbctl(`lrp-set-enabled ${routerPort} ${state}`);
+  onTestFinished(() => setPort("enabled"));
+  const askHistory = (monitor: RunningMonitor, ...args: string[]) =>
+    runProgram(
+      [...OVN_ICCTL_COMMAND, "status", `--from=http://${monitor.address}`, "--history", ...args],
+      env,
+    );
+  const readHistory = async (monitor: RunningMonitor): Promise<IncidentList> => {
+    await waitUntil(async () => (await monitor.request("/api/v1/incidents")).ok, "the monitor has started");
+    return (await (await monitor.request("/api/v1/incidents")).json()) as IncidentList;
+  };
+  const first = await start();
+  await readHistory(first);
+  await dropTraffic(2);
+  await expectFaults(first, getFault(2));
+  await first.stop();
+  // A long history takes long enough to write.
+  const stored = JSON.parse(readFileSync(file, "utf8"));
+  const [{ occurrence: _, ...loss }] = stored.incidents;
+  for (let i = 0; i < 2000; i++) {
+    const finding = { ...loss.finding, id: `old${i}`, text: "x".repeat(1000) };
+    stored.incidents.push({ ...loss, finding, tenants: ["deleted"], end: loss.start, reason: "retired" });
+  }
+  writeFileSync(file, JSON.stringify(stored));
+
+  const second = await start();
+  const { incidents: earlier, completeSince } = await readHistory(second);
+  expect(earlier).toHaveLength(2001);
+  const isWriting = () => readdirSync(directory).some((name) => /\.incidents\..*tmp$/.test(name));
+  let killedAt: string | undefined;
+  const watcher = watch(directory, () => {
+    if (killedAt !== undefined) return;
+    process.kill(Number(second.pid), "SIGSTOP");
+    if (isWriting()) killedAt = new Date().toISOString();
+    process.kill(Number(second.pid), killedAt === undefined ? "SIGCONT" : "SIGKILL");
+  });
+  onTestFinished(() => watcher.close());
+  for (let isEnabled = false; killedAt === undefined; isEnabled = !isEnabled) {
+    const isApplied = async () => {
+      const faults = await second.read("ovn_ic_fault").catch(() => ({}));
+      return Object.keys(faults).some((labels) => labels.includes("IC0412")) !== isEnabled;
+    };
+    await setPort(isEnabled ? "enabled" : "disabled");
+    await waitUntil(
+      async () => killedAt !== undefined || (await isApplied()),
+      "the monitor has seen the change",
+    );
+  }
+  await second.stop("SIGKILL");
+
+  const third = await start();
+  const history = await readHistory(third);
+  expect(history.incidents.slice(0, earlier.length)).toEqual(earlier);
+  expect(history.completeSince).toBe(completeSince);
+  expect(history.gaps.filter(({ start, end }) => start <= killedAt && killedAt <= end)).toHaveLength(1);
+  expect(isWriting()).toBe(false);
+  expect((await fetch(`http://${third.address}/api/v1/incidents`)).status).toBe(401);
+  const { stdout } = await askHistory(third, "--json", "--switch=ts-t2");
+  expect(JSON.parse(stdout).incidents).toEqual(earlier.slice(0, 1));
+  const text = await askHistory(third, "--switch=deleted");
+  expect([text.status, text.stdout.match(/ retired /g)?.length]).toEqual([0, 2000]);
 });
 
 test("the loss of a detached router survives a restart and a rename, which loses no other path", async () => {
