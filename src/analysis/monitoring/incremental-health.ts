@@ -2,6 +2,7 @@
 
 import { isDeepStrictEqual } from "node:util";
 import type { Change } from "ovsdb-client-ts";
+import { memoizeByIdentity } from "#core/model/index";
 import type { Steps } from "#core/util/steps";
 import { exceedsSharedLimit } from "#deployment/scope/select-domains";
 import type { DatabaseId } from "#deployment/state/database-id";
@@ -108,8 +109,13 @@ export class IncrementalHealth {
   }
 
   /** The losses, for a caller that stores them and reads their rows. It must not be used during `evaluate`. */
-  get memory(): Pick<PathMemory, "listRecords" | "restore" | "followRenames" | "takeNeededRows"> {
+  get memory(): Pick<PathMemory, "snapshot" | "restore" | "followRenames" | "takeNeededRows"> {
     return this.#memory;
+  }
+
+  /** See `MonitorReport.lossOutcomes`. */
+  get lossOutcomes(): PathMemory["outcomes"] {
+    return this.#memory.outcomes;
   }
 
   /** How often a path was retired. */
@@ -202,7 +208,12 @@ export class IncrementalHealth {
     if (this.#needsAssignment) this.#assign(deployment);
     for (const unit of this.#listUnits()) if (!this.#isOutdated(unit)) unit.currentAt = now;
     const merged = this.#mergeShards();
-    yield* this.#memory.update(this.#listShards(), now);
+    yield* this.#memory.update(
+      this.#listShards(),
+      deployment.withOptionalIc(),
+      this.isComplete ? merged : null,
+      now,
+    );
     const current = this.isComplete ? merged : null;
     const losses = yield* this.#losses.summarize(
       deployment.withOptionalIc(),
@@ -210,7 +221,8 @@ export class IncrementalHealth {
       current,
       inputs,
     );
-    this.#withLosses = losses && mergeHealth([merged, losses]);
+    this.#memory.finishUpdate(losses, now);
+    this.#withLosses = losses && addLosses(merged)(losses);
     if (this.isStarting && this.isComplete) {
       this.#startDeadline ??= now + this.#timeout;
       this.isStarting = this.expiresAt <= this.#startDeadline;
@@ -361,6 +373,11 @@ export class IncrementalHealth {
     }
   }
 }
+
+/** Memoized, because a loss can last indefinitely, and a round without a change must not visit every tenant. */
+const addLosses = memoizeByIdentity((merged: HealthSummary) =>
+  memoizeByIdentity((losses: HealthSummary) => mergeHealth([merged, losses])),
+);
 
 function findEarliest(times: readonly number[]): number {
   return times.reduce((a, b) => Math.min(a, b), Number.POSITIVE_INFINITY);

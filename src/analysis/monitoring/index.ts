@@ -15,21 +15,24 @@
  * - The monitor has no rules of its own. A shard runs the analyses of `status` and `doctor`, and `losses` makes the
  *   same comparison as `doctor --baseline`.
  * - A loss is stored with its baseline, so the same comparison decides after a restart whether it continues.
+ * - A limit on the kept rows never ends a loss. The loss continues with a list of its paths, and without an undo command.
  * - `reports` runs no check and traces no path, so a request does not repeat an analysis.
  */
 
 // The evaluation, and the pauses that limit its share of the CPU.
 
 export { IncrementalHealth } from "./incremental-health.ts";
-export { LOSS_RETENTION_MS } from "./losses/path-memory.ts";
 export { excuseReconnectingProcesses } from "./reconnections.ts";
 export { RoundPause } from "./round-pause.ts";
 export { WorkloadPause } from "./workload-pause.ts";
 
-// The losses that outlast a restart.
+// The losses and the working paths that outlast a restart.
 
 export type { LossRecord, LossRecords } from "./losses/loss-records.ts";
-export { selectRecords } from "./losses/loss-records.ts";
+export { selectBaselines } from "./losses/loss-records.ts";
+export type { MemorySnapshot } from "./losses/memory-snapshot.ts";
+export type { PathList, RecordedCause, RecordedPaths } from "./losses/path-list.ts";
+export type { ZoneIdentity } from "./losses/zone-renames.ts";
 export { SavedState } from "./shards/saved-state.ts";
 
 // The incidents.

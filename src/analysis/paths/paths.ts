@@ -65,6 +65,12 @@ export interface PathSet {
   readonly destinations: readonly PathNetwork[];
 }
 
+/** The protocols whose loss closes a path. */
+export type TransportProtocol = "tcp" | "udp";
+
+/** @internal A symbol, so that JSON output omits the member. */
+export const PROTOCOLS = Symbol("protocols");
+
 /** The verdict of a set of paths. */
 export interface PathGroup extends PathSet {
   /**
@@ -94,6 +100,8 @@ export interface PathGroup extends PathSet {
   readonly isInferred?: true;
   /** @internal The result without unknown columns, if it depends on one. See `ignoreUnknownColumns`. */
   readonly simulated?: Pick<PathGroup, "verdict" | "causes"> | undefined;
+  /** @internal If only some traffic works, the protocols of which some requests work. */
+  readonly [PROTOCOLS]?: readonly TransportProtocol[];
 }
 
 /** The passage of a request or a reply from one zone to another, or between the two routers of a local path. */
@@ -195,6 +203,11 @@ export function isTraced({ isInferred }: PathGroup): boolean {
 /** Checks whether a set joins two routers of one zone. */
 export function isLocalPath({ sources, destinations }: PathSet): boolean {
   return sources[0]?.zone === destinations[0]?.zone;
+}
+
+/** Returns a key that identifies an end of paths in any state. */
+export function getNetworkKey({ zone, router, switch: name, prefix }: PathNetwork): string {
+  return joinKey(zone, router ?? "", name ?? "", prefix);
 }
 
 /** Orders networks by zone, router and prefix. */

@@ -51,6 +51,17 @@ export function deliversAny(group: PathGroup): boolean {
   return verdict === "reachable" || verdict === "peer" || verdict === "partly-broken" || crossings.length > 0;
 }
 
+/** Like `deliversAny`, but checks whether all traffic arrives. */
+export function deliversAll(group: PathGroup): boolean {
+  const { verdict } = ignoreUnknownColumns(group);
+  return verdict === "reachable" || verdict === "peer";
+}
+
+/** Like `deliversAny`, but a path whose tunnel is down counts too, because a comparison ignores the gateways' records. */
+export function mayDeliver(group: PathGroup): boolean {
+  return deliversAny(group) || group.causes.some(({ cause }) => cause === "tunnel-down");
+}
+
 /** Like `deliversAny`, but traffic with an unknown result counts too. */
 export function mayWork(group: PathGroup): boolean {
   return deliversAny(group) || group.causes.some((cause) => cause.verdict === "unknown");

@@ -20,6 +20,7 @@
  * - Only `compareReachability` and `predictReachability` grade the paths of two states, so that all commands
  *   judge a lost path alike. Both use the rules in `losses`, and `doctor` adds the row that has changed.
  *   `monitor` has no rules of its own: it keeps the earlier rows, and makes the same comparison.
+ *   If it lacks these rows, `gradeListedPaths` applies the rules to a list of the paths that worked.
  *   `findFailoverLosses` assigns no grades: it reports only the paths that become broken or unknown.
  *   `findRouterLosses` compares the traffic that needs no transit, and so has no paths.
  */
@@ -43,6 +44,8 @@ export type { UsedAttachment } from "./losses/attachments.ts";
 export { findDeletedTransit, findPort, listMissingPorts, listUsedAttachments } from "./losses/attachments.ts";
 export type { ComparedStates } from "./losses/compared-states.ts";
 export { withMemoizationInBoth } from "./losses/compared-states.ts";
+export type { ListedPaths } from "./losses/listed-paths.ts";
+export { gradeListedPaths, listWorkingPaths } from "./losses/listed-paths.ts";
 export { compareReachability, compareReachabilityInSteps } from "./reachability.ts";
 
 // The effects of a planned change or of a failover.

@@ -23,7 +23,7 @@ import { isBehindGateway } from "./ends/hosts.ts";
 import { usesInterconnection } from "./ends/local-paths.ts";
 import type { LocatedNetwork, PathEnd } from "./ends/networks.ts";
 import { isSource } from "./ends/networks.ts";
-import { findNarrowResults, findPartialLoss } from "./losses/extent.ts";
+import { findNarrowResults, findPartialLoss, listWorkingProtocols } from "./losses/extent.ts";
 import { markForbiddenTraffic } from "./losses/forbidden-traffic.ts";
 import type { PacketField, PacketSet, PacketSpace } from "./packets/packet-space.ts";
 import { NO_PACKETS } from "./packets/packet-space.ts";
@@ -209,6 +209,7 @@ export function probePair(
       results: states.map((_, i) =>
         own[0]?.result[i] ? own.flatMap(({ result }) => result[i] ?? []) : null,
       ),
+      protocols: states.length === 1 ? listWorkingProtocols(space, own) : undefined,
     }))
     .flatMap((own) => (from.zone === to.zone ? separateCommonNetworks(own, from, to, indexes) : own));
   return {

@@ -30,7 +30,14 @@ import {
 } from "#deployment/state/deployment-state";
 import { omitIgnoredOptions } from "#deployment/state/ignored-options";
 import type { PathCause, PathGroup, PathVerdict, Reachability, ReachabilityChange } from "../paths/paths.ts";
-import { EFFECTS_BY_SEVERITY, getCauseKey, isLocalPath, isTraced, PATH_VERDICTS } from "../paths/paths.ts";
+import {
+  EFFECTS_BY_SEVERITY,
+  getCauseKey,
+  isLocalPath,
+  isTraced,
+  PATH_VERDICTS,
+  PROTOCOLS,
+} from "../paths/paths.ts";
 import { ignoreUnknownColumns } from "../paths/simulated-result.ts";
 import { omitObservedFaults } from "../trace/index.ts";
 import { restrictBackendLosses } from "./backends.ts";
@@ -98,7 +105,14 @@ export function buildReachability(
   pairs: readonly ProbedPair[],
   index: number,
 ): Reachability {
-  const groups = pairs
+  const unread = new Set(listRoutingDomains(deployment).flatMap(({ unreadZones }) => unreadZones));
+  for (const peer of listPeerZones(deployment)) unread.delete(peer);
+  return { groups: listPathGroups(pairs, index), unreadZones: [...unread].sort() };
+}
+
+/** Lists the verdicts of some pairs in the state at `index`. */
+export function listPathGroups(pairs: readonly ProbedPair[], index: number): PathGroup[] {
+  return pairs
     .filter(({ from, to }) => usesInterconnection(from, to, index))
     .filter(({ from, to }) => from.states[index] !== undefined && to.states[index] !== undefined)
     .flatMap(({ from, paths }) =>
@@ -107,14 +121,11 @@ export function buildReachability(
         return results ? buildPathGroup(own, results, from.states[index]?.peer !== undefined) : [];
       }),
     );
-  const unread = new Set(listRoutingDomains(deployment).flatMap(({ unreadZones }) => unreadZones));
-  for (const peer of listPeerZones(deployment)) unread.delete(peer);
-  return { groups, unreadZones: [...unread].sort() };
 }
 
 /** Combines the results of all classes of traffic on some paths, in one state. */
 function buildPathGroup(
-  { transits, sources, destinations }: ProbedPaths,
+  { transits, sources, destinations, protocols }: ProbedPaths,
   results: readonly ProbeResult[],
   startsAtPeer: boolean,
 ): PathGroup {
@@ -126,6 +137,7 @@ function buildPathGroup(
     verdict: getVerdict(published),
     causes: listCauses(published),
     crossings: [...collectCrossings(results).values()],
+    ...(protocols && { [PROTOCOLS]: protocols }),
     ...(!startsAtPeer && results.some(isUnanswered) && { isOneWay: true }),
     ...(results.some(({ unknownColumn }) => unknownColumn) && {
       simulated: { verdict: getVerdict(results), causes: listCauses(results) },

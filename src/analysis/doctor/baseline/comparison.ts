@@ -46,11 +46,15 @@ export interface BaselineComparison {
   readonly losses: readonly PathLoss[];
 }
 
-export function* compareWithBaseline(...[earlier, current]: ComparedStates): Steps<BaselineComparison> {
+/** Also returns the paths whose lost traffic an assertion forbids, which is not a loss. */
+export function* compareWithBaseline(
+  ...[earlier, current]: ComparedStates
+): Steps<BaselineComparison & { readonly isolated: readonly PathSet[] }> {
   const states = [omitObservedFaults(earlier), omitObservedFaults(current)] as const;
   const [baseline, { loadedZones }] = states;
   const drained = [...loadedZones.values()].filter(({ view }) => isDrained(view)).map(({ name }) => name);
-  const graded = (yield* compareReachabilityInSteps(...states)).filter(({ grade }) => grade !== undefined);
+  const changes = yield* compareReachabilityInSteps(...states);
+  const graded = changes.filter(({ grade }) => grade !== undefined);
   const losses = withMemoizationInBoth(states, () =>
     sortPathSets(graded).map(
       ({ sources, destinations, grade = "unknown", after, causes, removedCrossings }) => {
@@ -68,5 +72,8 @@ export function* compareWithBaseline(...[earlier, current]: ComparedStates): Ste
       },
     ),
   );
-  return { baseline, losses };
+  const isolated = changes
+    .filter(({ effect }) => effect === "isolated")
+    .map(({ sources, destinations }) => ({ sources, destinations }));
+  return { baseline, losses, isolated };
 }

@@ -4,13 +4,13 @@ import { listSummarizedPaths } from "#analysis/doctor/assessment/broken-paths";
 import { isStopped } from "#analysis/doctor/checks/routes/path-lost";
 import type { DoctorFinding } from "#analysis/doctor/index";
 import { isLossCode } from "#analysis/doctor/run/run-checks";
+import { PathDivider } from "#analysis/paths/path-divider";
 import type { PathGroup, PathSet } from "#analysis/paths/paths";
 import { deliversAny } from "#analysis/paths/total-loss";
 import { groupByKeys } from "#core/util/group-by";
 import { isPeer } from "#deployment/state/deployment-state";
 import type { MonitorReport } from "../reports/monitor-report.ts";
 import type { HealthSummary, LostPaths } from "../shards/health-summary.ts";
-import { PathDivider } from "../shards/path-divider.ts";
 import type { FaultEvidence } from "./incident-record.ts";
 import { hasTransit } from "./incident-record.ts";
 

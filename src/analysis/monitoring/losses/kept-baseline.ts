@@ -1,13 +1,16 @@
 /** An earlier state of a shard, which the monitor compares with the current rows as `doctor --baseline` does. */
 
 import type { ChangedRow } from "#analysis/doctor/baseline/changed-rows";
-import type { BaselineComparison, LossCause, PathLoss } from "#analysis/doctor/baseline/comparison";
+import type { LossCause, PathLoss } from "#analysis/doctor/baseline/comparison";
 import { compareWithBaseline } from "#analysis/doctor/baseline/comparison";
 import type { ValueChange } from "#analysis/doctor/baseline/value-changes";
 import { omitInconsistentZones } from "#analysis/doctor/run/inconsistent-zones";
+import { PathDivider } from "#analysis/paths/path-divider";
 import type { PathGroup, PathSet } from "#analysis/paths/paths";
 import { isLocalPath } from "#analysis/paths/paths";
 import { deliversAny } from "#analysis/paths/total-loss";
+import type { ListedPaths } from "#analysis/reachability/index";
+import { listWorkingPaths } from "#analysis/reachability/index";
 import type { Steps } from "#core/util/steps";
 import { selectAttached } from "#deployment/scope/select-domains";
 import type { DomainSelector } from "#deployment/state/deployment-scope";
@@ -16,13 +19,17 @@ import { listUnavailableDatabases } from "#deployment/state/deployment-state";
 import { omitIgnoredOptions } from "#deployment/state/ignored-options";
 import type { EvaluationInput } from "../shards/evaluation-unit.ts";
 import { EvaluationUnit } from "../shards/evaluation-unit.ts";
-import { PathDivider } from "../shards/path-divider.ts";
-import { SavedState } from "../shards/saved-state.ts";
+import type { SavedState } from "../shards/saved-state.ts";
 import { listSeeds } from "../shards/shard.ts";
 import type { ZoneIdentity, ZoneRenames } from "./zone-renames.ts";
-import { findPendingRenames, findRenames, identifyZones, renamePaths } from "./zone-renames.ts";
+import { applyPendingRenames, findRenames, identifyZones, renamePaths } from "./zone-renames.ts";
 
-type Losses = Pick<BaselineComparison, "losses">;
+/** The comparison of a baseline with the current rows. */
+export interface BaselineResult {
+  readonly losses: readonly PathLoss[];
+  /** The paths whose lost traffic an assertion forbids. */
+  readonly isolated: readonly PathSet[];
+}
 
 /** The reversal of a change that has opened a loss. */
 export interface Undo {
@@ -36,10 +43,12 @@ export interface Undo {
  * Compares a saved state with the current rows. The baseline selects these rows itself instead of using those
  * of its shard, because a router or switch leaves the shard when it is disconnected.
  */
-export class KeptBaseline extends EvaluationUnit<Losses> {
+export class KeptBaseline extends EvaluationUnit<BaselineResult> {
   override seeds: DomainSelector | null;
   /** When the next state was evaluated, on the clock of `performance.now`. */
   readonly endedAt = performance.now();
+  /** The paths that worked in the saved state. */
+  working: readonly ListedPaths[];
   #saved: SavedState;
   #zones: readonly ZoneIdentity[];
   readonly #transits: ReadonlySet<string>;
@@ -61,6 +70,7 @@ export class KeptBaseline extends EvaluationUnit<Losses> {
     this.seeds = selectSeeds(state);
     this.#zones = identifyZones(state);
     this.#saved = saved;
+    this.working = listWorkingPaths(groups);
     this.#transits = new Set(groups.flatMap(({ transits }) => transits));
     const isPartial = listUnavailableDatabases(state).length > 0;
     this.#knownPaths = isPartial ? new PathDivider(groups.filter(isKnownToWork)) : null;
@@ -91,6 +101,7 @@ export class KeptBaseline extends EvaluationUnit<Losses> {
     const state = this.#saved.restore().withOptionalIc();
     this.seeds = selectSeeds(state);
     this.#zones = identifyZones(state);
+    this.working = this.working.map((paths) => renamePaths(paths, renames));
     this.#nextPaths = rename(this.#nextPaths);
     this.#knownPaths &&= rename(this.#knownPaths);
     this.#recordedPaths &&= rename(this.#recordedPaths);
@@ -101,16 +112,14 @@ export class KeptBaseline extends EvaluationUnit<Losses> {
     return renames;
   }
 
-  protected override *analyze({ deployment, unscoped }: EvaluationInput): Steps<Losses> {
-    // A zone that also appears as a peer has the same traffic, but its paths would not match the saved ones.
-    const pending = findPendingRenames(this.#zones, identifyZones(unscoped));
-    const current =
-      pending.size === 0 ? deployment : new SavedState(deployment, unscoped).renameZones(pending).restore();
-    const { losses } = yield* compareWithBaseline(
+  protected override *analyze(input: EvaluationInput): Steps<BaselineResult> {
+    const current = applyPendingRenames(this.#zones, input);
+    const { losses, isolated } = yield* compareWithBaseline(
       omitIgnoredOptions(this.#saved.restore().withOptionalIc()),
       omitIgnoredOptions(omitInconsistentZones(current.withOptionalIc())),
     );
     return {
+      isolated,
       losses: losses
         .flatMap((loss) => selectPaths(loss, this.#knownPaths))
         .flatMap((loss) => selectPaths(loss, isLocalPath(loss) ? this.#recordedPaths : null))

@@ -13,7 +13,7 @@ import type { Steps } from "#core/util/steps";
 import { createNameAnnotator } from "#deployment/names/neutron-names";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { HealthSummary, LostPaths } from "../shards/health-summary.ts";
-import { isValidForMutes, mergeHealth, summarizeHealth } from "../shards/health-summary.ts";
+import { isValidForMutes, listPathGroups, mergeHealth, summarizeHealth } from "../shards/health-summary.ts";
 import type { SharedInputs } from "../shards/shared-inputs.ts";
 
 /** Caches the states that the losses cause, because deriving them visits all routing domains. */
@@ -22,6 +22,8 @@ export class LossHealth {
     readonly lost: readonly LostPaths[];
     readonly key: string;
     readonly health: HealthSummary;
+    readonly current: HealthSummary | null;
+    readonly inputsKey: string;
   } | null = null;
 
   /**
@@ -39,7 +41,10 @@ export class LossHealth {
       this.#last = null;
       return null;
     }
-    const groups = current?.paths.flatMap((domain) => domain.groups);
+    const last = this.#last;
+    const isValid = last?.lost === lost && isValidForMutes(last.health, inputs.mutes);
+    if (isValid && last.current === current && last.inputsKey === inputs.key) return last.health;
+    const groups = current && listPathGroups(current);
     const cutOffZones = groups ? findCutOffZones(deployment, lost, groups) : [];
     const reporters = current?.findings.filter(({ paths }) => paths !== undefined) ?? [];
     const reported = new Map(
@@ -50,9 +55,10 @@ export class LossHealth {
       causes: loss.causes.filter((cause) => isShown(cause, reported)),
     }));
     const key = JSON.stringify([shown.map(({ causes }) => causes.map(getCauseKey)), inputs.key, cutOffZones]);
-    const last = this.#last;
-    if (last?.lost === lost && last.key === key && isValidForMutes(last.health, inputs.mutes))
+    if (isValid && last.key === key) {
+      this.#last = { ...last, current };
       return last.health;
+    }
     const findings = listLossFindings(deployment, shown, cutOffZones);
     const report = { findings, checks: [], skipped: [], peers: [], paths: null };
     const observation = {
@@ -67,7 +73,7 @@ export class LossHealth {
       findings.length === 0
         ? mergeHealth([])
         : yield* summarizeHealth(deployment, deployment, observation, inputs.mutes);
-    this.#last = { lost, key, health: { ...health, lostPaths: lost } };
+    this.#last = { lost, key, current, inputsKey: inputs.key, health: { ...health, lostPaths: lost } };
     return this.#last.health;
   }
 }

@@ -7,31 +7,53 @@
  *
  * The last result before an outage of an IC database can become a baseline twice: when the outage starts, and when it
  * ends, because only then can all of its paths be evaluated again.
+ *
+ * A `ListedBaseline` stands in for rows that are not kept: those of an earlier process, and those above a limit.
  */
 
+import { isDeepStrictEqual } from "node:util";
 import type { LossCause, PathLoss } from "#analysis/doctor/baseline/comparison";
 import { isStopped } from "#analysis/doctor/checks/routes/path-lost";
+import { PathDivider } from "#analysis/paths/path-divider";
 import type { PathGroup } from "#analysis/paths/paths";
 import { countPaths, getCauseKey, LOSS_GRADES, listEndZones } from "#analysis/paths/paths";
-import { analyzeReachabilityInSteps } from "#analysis/reachability/index";
 import { groupByKeys } from "#core/util/group-by";
 import type { Steps } from "#core/util/steps";
 import { selectAttached } from "#deployment/scope/select-domains";
 import type { DomainSelector } from "#deployment/state/deployment-scope";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import { omitIgnoredOptions } from "#deployment/state/ignored-options";
-import type { HealthSummary, LostPaths } from "../shards/health-summary.ts";
-import { PathDivider } from "../shards/path-divider.ts";
+import type { HealthSummary } from "../shards/health-summary.ts";
+import { listPathGroups } from "../shards/health-summary.ts";
 import type { Shard, ShardResult } from "../shards/shard.ts";
 import type { Undo } from "./kept-baseline.ts";
 import { KeptBaseline } from "./kept-baseline.ts";
+import { createListedBaselines, ListedBaseline } from "./listed-baseline.ts";
+import type { LossOutcome } from "./loss-outcomes.ts";
+import { LossOutcomes } from "./loss-outcomes.ts";
 import type { LossRecords } from "./loss-records.ts";
-import { selectRecords } from "./loss-records.ts";
+import type { MemoryState } from "./memory-snapshot.ts";
+import {
+  hasSameElements,
+  listResultPaths,
+  MemorySnapshot,
+  restoreLosses,
+  selectDoubtfulPaths,
+} from "./memory-snapshot.ts";
+import type { PathList } from "./path-list.ts";
+import { renameList } from "./path-list.ts";
 import { mayHaveLostTraffic } from "./possible-losses.ts";
-import { identifyZones, renamePaths } from "./zone-renames.ts";
-
-/** After this time, a loss counts as accepted. */
-export const LOSS_RETENTION_MS = 24 * 3_600_000;
+import type { Baseline, TrackedLoss } from "./tracked-loss.ts";
+import {
+  continuesLoss,
+  isFollowed,
+  isOpen,
+  LOSS_RETENTION_MS,
+  listLostPaths,
+  rankLosses,
+  selectExpired,
+} from "./tracked-loss.ts";
+import type { ZoneIdentity } from "./zone-renames.ts";
+import { completeZones, identifyZones, renamePaths } from "./zone-renames.ts";
 
 /**
  * Each baseline costs one comparison after each change of its domains. A further baseline is needed to detect a loss only
@@ -39,22 +61,14 @@ export const LOSS_RETENTION_MS = 24 * 3_600_000;
  */
 const MAX_BASELINES_PER_SHARD = 8;
 
-interface TrackedLoss extends LostPaths {
-  readonly baseline: KeptBaseline;
-  /** The last state in which the paths worked. Undefined once it has exceeded `MAX_BASELINES_PER_SHARD`. */
-  readonly lastWorking: KeptBaseline | undefined;
-  /** The same time as `since`. */
-  readonly startedAt: number;
-  /** Whether the paths have been closed or removed since that time. */
-  readonly wasStopped: boolean;
-}
+const NO_PATHS: PathList = { zones: [], paths: [] };
 
 /** All times are in milliseconds, on the clock of `performance.now`. */
 export class PathMemory {
   /** The kept baselines, oldest first. The caller must evaluate them. */
-  baselines: readonly KeptBaseline[] = [];
+  baselines: readonly Baseline[] = [];
   /** The confirmed losses, except for retired paths. */
-  lost: readonly LostPaths[] = [];
+  lost: readonly TrackedLoss[] = [];
   /**
    * How often a path got the grade `retired`. No baseline is kept for a path whose source or destination was
    * deleted, because VMs and VIPs are deleted all the time.
@@ -62,7 +76,17 @@ export class PathMemory {
   retiredCount = 0;
   /** When `update` has another result although no row changes. */
   dueAt = Number.POSITIVE_INFINITY;
+  /** The state after the last complete `update`; null before it. It is the same object until that state changes. */
+  snapshot: MemorySnapshot | null = null;
   readonly #timeout: number;
+  readonly #outcomes = new LossOutcomes();
+  #zones: readonly ZoneIdentity[] = [];
+  /** The paths of an earlier process, until all shards have a result. */
+  #unchecked = NO_PATHS;
+  /** The last argument of `assignFindings`. */
+  #assigned: HealthSummary | null = null;
+  /** The inputs of the last search for expired losses. */
+  #expiryInputs: readonly unknown[] = [];
   /** The `result` and `resultWithIc` of each shard, and how long their evaluations took. */
   #results = new Map<ShardResult, number>();
   /** The undos of each result that an outage has superseded. Their losses can end before the outage does. */
@@ -74,67 +98,51 @@ export class PathMemory {
   readonly #merged = new WeakSet<object>();
 
   /** The restored or renamed baselines that `takeNeededRows` has not reported. */
-  readonly #unreported = new WeakSet<KeptBaseline>();
+  readonly #unreported = new WeakSet<Baseline>();
 
   /** @param timeout how long a loss must last, so that a change in several transactions is not reported */
   constructor(timeout: number) {
     this.#timeout = timeout;
   }
 
-  /** Lists the baselines that show closed or removed paths, or did so before these paths became unknown. */
-  listOutageBaselines(): KeptBaseline[] {
-    return this.#tracked.flatMap(({ baseline, wasStopped }) => (wasStopped ? baseline : []));
+  /** See `MonitorReport.lossOutcomes`. */
+  get outcomes(): ReadonlyMap<string, LossOutcome> {
+    return this.#outcomes.byFinding;
   }
 
-  /** Returns the losses that have lasted for the timeout, for `restore` in a later process. */
-  listRecords(now: number): LossRecords {
-    const positions = new Map<KeptBaseline | undefined, number>(this.baselines.map((own, i) => [own, i]));
-    const lasting = this.#tracked.filter(({ startedAt }) => now >= startedAt + this.#timeout);
-    const losses = rankLosses(lasting).map((loss) => ({
-      sources: loss.sources,
-      destinations: loss.destinations,
-      grade: loss.grade,
-      since: loss.since,
-      wasStopped: loss.wasStopped,
-      hasDrainedEnd: loss.hasDrainedEnd,
-      baseline: positions.get(loss.baseline) ?? -1,
-      lastWorking: positions.get(loss.lastWorking) ?? null,
-    }));
-    const used = new Set(losses.flatMap(({ baseline, lastWorking }) => [baseline, lastWorking]));
-    return selectRecords({ baselines: this.baselines.map(({ saved }) => saved), losses }, (i) => used.has(i));
+  /**
+   * Lists the baselines that show closed or removed paths, or did so before these paths became unknown, and those that
+   * can show an outage that has started before this process.
+   */
+  listOutageBaselines(): Baseline[] {
+    return [
+      ...this.#tracked.flatMap(({ baseline, wasStopped }) => (wasStopped ? baseline : [])),
+      ...this.baselines.filter((baseline) => baseline instanceof ListedBaseline && baseline.result === null),
+    ];
   }
 
-  /** Adds the losses of an earlier process. Each is reported only if its baseline still shows it. */
-  *restore(records: LossRecords, now: number): Steps<void> {
+  /** Adds the losses and the working paths of an earlier process. A loss is reported only if the paths still show it. */
+  *restore(records: LossRecords | null, working: PathList | null, now: number): Steps<void> {
     // A recorded loss was confirmed, even if the system clock has been set back since then.
     const epoch = Date.now();
     const getStart = (since: string) => now - Math.max(epoch - Date.parse(since), this.#timeout);
-    const baselines: KeptBaseline[] = [];
-    for (const saved of records.baselines) {
-      const { groups } = yield* analyzeReachabilityInSteps(
-        omitIgnoredOptions(saved.restore().withOptionalIc()),
-      );
-      const baseline = new KeptBaseline(saved, groups, [], 0);
-      baseline.restrictLocalLosses(records.losses);
-      baselines.push(baseline);
-    }
-    const tracked = records.losses.flatMap((record): TrackedLoss[] => {
-      const [baseline, lastWorking] = [baselines[record.baseline], baselines[record.lastWorking ?? -1]];
-      const history = { ...record, lastWorking, startedAt: getStart(record.since) };
-      return baseline
-        ? [{ ...history, baseline, after: null, transits: [], attachments: [], causes: [] }]
-        : [];
-    });
-    const kept = this.#selectBaselines(tracked, now);
-    for (const baseline of kept) this.#unreported.add(baseline);
-    this.baselines = [...baselines.filter((baseline) => kept.has(baseline)), ...this.baselines];
-    this.#tracked = [...tracked.filter(({ baseline }) => kept.has(baseline)), ...this.#tracked];
+    const { baselines, losses } = yield* restoreLosses(records ?? { baselines: [], losses: [] }, getStart);
+    for (const baseline of baselines) this.#unreported.add(baseline);
+    this.baselines = [...baselines, ...this.baselines];
+    this.#tracked = [...losses, ...this.#tracked];
+    this.#outcomes.update([], losses, []);
+    this.#unchecked = working ?? NO_PATHS;
+    for (const stored of [records, working]) this.#zones = completeZones(stored?.zones ?? [], this.#zones);
+    // The earlier snapshot lacks the restored state, and must not replace it in a file.
+    this.snapshot = null;
   }
 
   /** Gives the zones of the baselines and losses their names in `deployment`. Call it before evaluating them. */
   followRenames(deployment: DeploymentState): void {
-    if (this.baselines.length === 0) return;
     const zones = identifyZones(deployment);
+    const completed = completeZones(this.#zones, zones);
+    if (!isDeepStrictEqual(completed, this.#zones)) this.#zones = completed;
+    [this.#unchecked] = renameList(this.#unchecked, zones);
     for (const baseline of this.baselines) {
       const renames = baseline.followRenames(zones);
       if (renames.size === 0) continue;
@@ -152,35 +160,105 @@ export class PathMemory {
   takeNeededRows(): NonNullable<DomainSelector["rows"]> {
     return this.baselines
       .filter((baseline) => this.#unreported.delete(baseline))
+      .filter((baseline) => baseline instanceof KeptBaseline)
       .flatMap(({ saved }) => selectAttached(saved.restore().withOptionalIc()).rows ?? []);
   }
 
-  /** Must be called after each evaluation of shards or baselines. */
-  *update(shards: readonly Shard[], now: number): Steps<void> {
+  /**
+   * Must be called after each evaluation of shards or baselines, and be followed by `finishUpdate`.
+   *
+   * @param current the health of all routing domains; null while some have no result
+   */
+  *update(
+    shards: readonly Shard[],
+    deployment: DeploymentState,
+    current: HealthSummary | null,
+    now: number,
+  ): Steps<void> {
+    const earlier = this.#tracked;
     yield* this.#addBaselines(shards, now);
     if (this.baselines.some(({ result }) => result !== null && !this.#merged.has(result)))
       yield* this.#mergeLosses(now);
-    const kept = this.#selectBaselines(this.#tracked, now);
-    this.baselines = this.baselines.filter((baseline) => baseline.result === null || kept.has(baseline));
-    this.#tracked = this.#tracked.filter(({ baseline }) => baseline.result === null || kept.has(baseline));
+    this.#markExpired(deployment, current, now);
+    if (this.#tracked !== earlier) {
+      const isolated = this.baselines.flatMap(({ result }) => result?.isolated ?? []);
+      this.#outcomes.update(earlier, this.#tracked, isolated);
+      this.#dropBaselines();
+    }
+    if (current !== null && this.#unchecked !== NO_PATHS) yield* this.#checkRestoredPaths(shards);
     if (!shards.some(({ hasChange, result }) => hasChange && result?.saved)) this.#settled = this.#tracked;
-    const open = this.#tracked.filter((loss) => isOpen(loss, now));
+    const open = this.#tracked.filter(isOpen);
     // A pending change of the rows may have ended the loss.
     const confirmed = open.filter(
       ({ baseline, startedAt }) => baseline.currentAt >= startedAt + this.#timeout,
     );
-    if (confirmed.length !== this.lost.length || confirmed.some((loss, i) => loss !== this.lost[i]))
-      this.lost = confirmed;
+    if (!hasSameElements(confirmed, this.lost)) this.lost = confirmed;
     this.dueAt = open
       .flatMap(({ startedAt }) => [startedAt + this.#timeout, startedAt + LOSS_RETENTION_MS])
       .reduce((due, time) => (time > now ? Math.min(due, time) : due), Number.POSITIVE_INFINITY);
+  }
+
+  /** @param health the findings that report `lost`, if there are any */
+  finishUpdate(health: HealthSummary | null, now: number): void {
+    const hasNewFindings = health !== null && health !== this.#assigned;
+    if (hasNewFindings) this.#outcomes.assignFindings(this.lost, health);
+    this.#assigned = health;
+    const isLasting = ({ startedAt }: TrackedLoss) => now >= startedAt + this.#timeout;
+    const state: MemoryState = {
+      zones: this.#zones,
+      results: [...this.#results.keys()],
+      baselines: this.baselines,
+      unevaluated: this.baselines.filter(({ result }) => result === null),
+      lasting: this.#tracked.filter(isLasting),
+      recent: this.#tracked.filter((loss) => !isLasting(loss)),
+      unchecked: this.#unchecked.paths,
+    };
+    if (hasNewFindings || !this.snapshot?.hasState(state)) this.snapshot = new MemorySnapshot(state);
+  }
+
+  /** Adds baselines for the paths of the earlier process that may no longer work. */
+  *#checkRestoredPaths(shards: readonly Shard[]): Steps<void> {
+    const working = shards.flatMap(({ result }) => (result ? listResultPaths(result) : []));
+    const paths = yield* selectDoubtfulPaths(this.#unchecked.paths, working, this.#tracked);
+    this.baselines = [...this.baselines, ...createListedBaselines({ ...this.#unchecked, paths })];
+    this.#unchecked = NO_PATHS;
+  }
+
+  #markExpired(deployment: DeploymentState, current: HealthSummary | null, now: number): void {
+    const inputs = [this.#tracked, current];
+    if (now < this.dueAt && hasSameElements(inputs, this.#expiryInputs)) return;
+    this.#expiryInputs = inputs;
+    const expired = selectExpired(this.#tracked, now, deployment, () => current && listPathGroups(current));
+    if (expired.size > 0)
+      this.#tracked = this.#tracked.map((loss) => (expired.has(loss) ? { ...loss, isExpired: true } : loss));
+  }
+
+  /** Drops the baselines that are not needed or exceed the limit. Their remaining losses continue without rows. */
+  #dropBaselines(): void {
+    const needed = selectNeededBaselines(this.#tracked);
+    const isKept = (baseline: Baseline) => baseline.result === null || needed.has(baseline);
+    const dropped = this.#tracked.filter((loss) => !isKept(loss.baseline) && isFollowed(loss));
+    this.baselines = this.baselines.filter(isKept);
+    this.#tracked = this.#tracked.filter(({ baseline }) => isKept(baseline));
+    for (const [{ result, currentAt }, own] of groupByKeys(dropped, ({ baseline }) => [baseline])) {
+      const baseline = new ListedBaseline({ zones: this.#zones, paths: listLostPaths(own) });
+      const losses = own.map((loss) => {
+        const causes = loss.causes.map((cause) => explainFrom(undefined, cause));
+        return { ...loss, causes, baseline, lastWorking: undefined };
+      });
+      // The losses stay confirmed until the new baseline is evaluated.
+      baseline.result = result && { ...result, losses };
+      baseline.currentAt = currentAt;
+      this.baselines = [...this.baselines, baseline];
+      this.#tracked = [...this.#tracked, ...losses];
+    }
   }
 
   *#addBaselines(shards: readonly Shard[], now: number): Steps<void> {
     const earlier = this.#results;
     this.#results = new Map(shards.flatMap(({ result, duration }) => (result ? [[result, duration]] : [])));
     const added = [...this.#results.keys()].filter((result) => !earlier.has(result));
-    const current = added.flatMap(({ health }) => listGroups(health));
+    const current = added.flatMap(({ health }) => listPathGroups(health));
     const zones = new Set(added.flatMap(({ health }) => health.zones.map(({ zone }) => zone)));
     const withIc = new Set(shards.map(({ resultWithIc }) => resultWithIc));
     let undos: readonly Undo[] | undefined;
@@ -194,7 +272,7 @@ export class PathMemory {
         this.#undosAtOutage.set(result, getUndos());
       }
       yield;
-      const groups = listGroups(result.health);
+      const groups = listPathGroups(result.health);
       // Without IC-SB, the peers are missing, and a comparison of their paths would show nothing.
       const isComparable = (group: PathGroup) =>
         !isHeld || listEndZones(group).every((zone) => zones.has(zone));
@@ -204,27 +282,39 @@ export class PathMemory {
     }
     // A change can take several transactions, for example until another zone has learned a route.
     for (const baseline of this.baselines)
-      if (now < baseline.endedAt + this.#timeout) baseline.addNextPaths(current);
+      if (baseline instanceof KeptBaseline && now < baseline.endedAt + this.#timeout)
+        baseline.addNextPaths(current);
   }
 
   /** Gives each path its worst grade among the baselines. The losses are then sorted by grade. */
   *#mergeLosses(now: number): Steps<void> {
+    // Of two baselines that show the same grade, the one with rows can explain the loss.
     const all = this.baselines
+      .toSorted((left, right) => Number(right instanceof KeptBaseline) - Number(left instanceof KeptBaseline))
       .flatMap((baseline) => baseline.result?.losses.map((loss) => ({ ...loss, baseline })) ?? [])
       .sort((left, right) => LOSS_GRADES.indexOf(left.grade) - LOSS_GRADES.indexOf(right.grade));
     const earlier = new PathDivider(this.#tracked);
+    const withRows = all.flatMap(({ baseline, ...loss }) =>
+      baseline instanceof KeptBaseline ? { ...loss, baseline } : [],
+    );
     const getIndex = ({ baseline }: (typeof all)[number]) => this.baselines.indexOf(baseline);
-    const newest = new PathDivider(all.toSorted((left, right) => getIndex(right) - getIndex(left)));
+    const newest = new PathDivider(withRows.sort((left, right) => getIndex(right) - getIndex(left)));
     const assigned = new PathDivider<PathLoss>([]);
-    const fresh = { since: new Date().toISOString(), startedAt: now, wasStopped: false };
+    const fresh = {
+      since: new Date().toISOString(),
+      startedAt: now,
+      wasStopped: false,
+      isExpired: undefined,
+    };
     const tracked: TrackedLoss[] = [];
     for (const loss of all) {
       yield;
       for (const { match, ...paths } of assigned.subtract(loss).flatMap((part) => earlier.divide(part))) {
         if (loss.grade === "retired" && match?.grade !== "retired") this.retiredCount += countPaths(paths);
         const continued = match && continuesLoss(match, loss) ? match : undefined;
-        const { since, startedAt, wasStopped } = continued ?? fresh;
-        const history = { since, startedAt, wasStopped: wasStopped || isStopped(loss) };
+        const { since, startedAt, wasStopped, isExpired } = continued ?? fresh;
+        const findings = (loss.grade === "retired" ? match : continued)?.findings ?? [];
+        const history = { since, startedAt, wasStopped: wasStopped || isStopped(loss), isExpired, findings };
         const isEvicted = continued && !this.baselines.some((kept) => kept === continued.lastWorking);
         for (const { match: latest, ...part } of newest.divide(paths)) {
           const source = isEvicted ? undefined : latest;
@@ -238,40 +328,26 @@ export class PathMemory {
     this.#tracked = [...tracked, ...this.#tracked.filter(({ baseline }) => baseline.result === null)];
     for (const { result } of this.baselines) if (result !== null) this.#merged.add(result);
   }
-
-  /**
-   * Selects the baselines that show open losses, up to `MAX_BASELINES_PER_SHARD` for each shard.
-   * Baselines with more severe losses are preferred, and then those with more recent losses. Those that only supply
-   * old values come last.
-   */
-  #selectBaselines(losses: readonly TrackedLoss[], now: number): Set<KeptBaseline> {
-    // The paths of a drained zone must return when it is undrained.
-    const ranked = rankLosses(losses.filter((loss) => isOpen(loss, now) || loss.hasDrainedEnd));
-    const needed = new Set(ranked.map(({ baseline }) => baseline));
-    for (const { lastWorking } of ranked) if (lastWorking) needed.add(lastWorking);
-    const byShard = groupByKeys(needed, ({ seeds }) => [seeds?.switches?.[0]]);
-    return new Set([...byShard.values()].flatMap((own) => own.slice(0, MAX_BASELINES_PER_SHARD)));
-  }
-}
-
-function isOpen({ grade, startedAt }: TrackedLoss, now: number): boolean {
-  return grade !== "retired" && now < startedAt + LOSS_RETENTION_MS;
-}
-
-/** Sorts losses by grade, and then puts the more recent ones first. */
-function rankLosses(losses: readonly TrackedLoss[]): TrackedLoss[] {
-  return losses.toSorted(
-    (left, right) =>
-      LOSS_GRADES.indexOf(left.grade) - LOSS_GRADES.indexOf(right.grade) || right.startedAt - left.startedAt,
-  );
 }
 
 /**
- * Checks whether a loss continues an earlier loss instead of starting a new one. An outage continues while
- * its paths are unknown, and while they change between closed and removed.
+ * Selects the baselines that show followed losses. Of those with rows, it selects up to `MAX_BASELINES_PER_SHARD` for
+ * each shard. Baselines with more severe losses are preferred, and then those with more recent losses. Those that only
+ * supply old values come last.
  */
-function continuesLoss(earlier: TrackedLoss, { grade }: PathLoss): boolean {
-  return grade === earlier.grade || (earlier.wasStopped && (grade === "unknown" || isStopped({ grade })));
+function selectNeededBaselines(losses: readonly TrackedLoss[]): Set<Baseline> {
+  const ranked = rankLosses(losses.filter((loss) => isOpen(loss) || loss.hasDrainedEnd));
+  const needed = new Set(
+    ranked.flatMap(({ baseline }) => (baseline instanceof KeptBaseline ? baseline : [])),
+  );
+  for (const { lastWorking } of ranked) if (lastWorking) needed.add(lastWorking);
+  const byShard = groupByKeys(needed, ({ seeds }) => [seeds?.switches?.[0]]);
+  return new Set([
+    ...[...byShard.values()].flatMap((own) => own.slice(0, MAX_BASELINES_PER_SHARD)),
+    ...losses
+      .filter(isFollowed)
+      .flatMap(({ baseline }) => (baseline instanceof ListedBaseline ? baseline : [])),
+  ]);
 }
 
 /** Replaces the change that explains a cause with the one in `latest`. Without `latest`, the change has no undo. */
@@ -283,8 +359,4 @@ function explainFrom(latest: PathLoss | undefined, cause: LossCause): LossCause 
 function listUndos(losses: readonly TrackedLoss[]): Undo[] {
   const byBaseline = groupByKeys(losses, ({ lastWorking }) => (lastWorking ? [lastWorking] : []));
   return Array.from(byBaseline, ([baseline, own]) => baseline.describeUndo(own));
-}
-
-function listGroups({ paths }: HealthSummary): PathGroup[] {
-  return paths.flatMap(({ groups }) => groups);
 }

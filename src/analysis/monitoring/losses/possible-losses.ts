@@ -1,11 +1,10 @@
 /** Saves the comparison of two states if their verdicts alone show that no traffic was lost. */
 
+import { PathDivider } from "#analysis/paths/path-divider";
 import type { PathGroup, PathNetwork } from "#analysis/paths/paths";
-import { ignoreUnknownColumns } from "#analysis/paths/simulated-result";
-import { deliversAny } from "#analysis/paths/total-loss";
+import { deliversAll, mayDeliver } from "#analysis/paths/total-loss";
 import { joinKey } from "#core/model/index";
 import { isHostPrefix, parsePrefix, prefixContains } from "#core/net/prefix";
-import { PathDivider } from "../shards/path-divider.ts";
 
 /** Returns false if each path that delivered any traffic now delivers all of it. */
 export function mayHaveLostTraffic(before: readonly PathGroup[], after: readonly PathGroup[]): boolean {
@@ -38,11 +37,6 @@ function listNetworks(groups: readonly PathGroup[], end: "sources" | "destinatio
   return [...new Set(groups.map((group) => group[end]))].flat();
 }
 
-/** A comparison ignores the gateways' records, so it can find the loss of a path whose tunnel is down. */
-function mayDeliver(group: PathGroup): boolean {
-  return deliversAny(group) || group.causes.some(({ cause }) => cause === "tunnel-down");
-}
-
 /**
  * Checks whether a new destination is within an earlier source network. The subnet can take the addresses of
  * that network's VMs, although the network's verdict stays `reachable`.
@@ -57,11 +51,6 @@ function hasNewSubnet(before: readonly PathGroup[], after: readonly PathGroup[])
     .some((added) =>
       networks.some((network) => network.length < added.length && prefixContains(network, added)),
     );
-}
-
-function deliversAll(group: PathGroup): boolean {
-  const { verdict } = ignoreUnknownColumns(group);
-  return verdict === "reachable" || verdict === "peer";
 }
 
 /**

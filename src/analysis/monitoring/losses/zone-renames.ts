@@ -3,6 +3,8 @@
 import type { PathNetwork, PathSet } from "#analysis/paths/paths";
 import type { DeploymentState, ZoneState } from "#deployment/state/deployment-state";
 import { isPeer } from "#deployment/state/deployment-state";
+import type { EvaluationInput } from "../shards/evaluation-unit.ts";
+import { SavedState } from "../shards/saved-state.ts";
 
 /** Maps the earlier name of each renamed zone to its current name. */
 export type ZoneRenames = ReadonlyMap<string, string>;
@@ -10,8 +12,8 @@ export type ZoneRenames = ReadonlyMap<string, string>;
 /** A zone's name, and the UUIDs of the rows that a rename keeps. A UUID is undefined if its row was not read. */
 export interface ZoneIdentity {
   readonly name: string;
-  readonly nbGlobal: string | undefined;
-  readonly registration: string | undefined;
+  readonly nbGlobal?: string | undefined;
+  readonly registration?: string | undefined;
 }
 
 /** Lists the identities of all zones, including the peers. */
@@ -47,15 +49,42 @@ export function findRenames(earlier: readonly ZoneIdentity[], current: readonly 
   return renames;
 }
 
+/** Adds to the current identities what only the earlier ones show, because a database cannot be read now. */
+export function completeZones(
+  earlier: readonly ZoneIdentity[],
+  current: readonly ZoneIdentity[],
+): ZoneIdentity[] {
+  const renames = findRenames(earlier, current);
+  const zones = new Map(earlier.map((zone) => [renames.get(zone.name) ?? zone.name, zone]));
+  for (const { name, nbGlobal, registration } of current) {
+    const known = zones.get(name);
+    zones.set(name, {
+      name,
+      nbGlobal: nbGlobal ?? known?.nbGlobal,
+      registration: registration ?? known?.registration,
+    });
+  }
+  return [...zones.values()];
+}
+
 /**
- * Finds the peers that are a configured zone in the middle of a rename, and maps their names to that zone's.
+ * Returns the selected domains, in which a zone in the middle of a rename has one name. A zone that also appears as a
+ * peer has the same traffic, but its paths would not match the earlier ones.
  *
  * @param earlier the zones of a state to which the result of `findRenames` was applied
  */
-export function findPendingRenames(
+export function applyPendingRenames(
   earlier: readonly ZoneIdentity[],
-  current: readonly ZoneIdentity[],
-): ZoneRenames {
+  { deployment, unscoped }: EvaluationInput,
+): DeploymentState {
+  const pending = findPendingRenames(earlier, identifyZones(unscoped));
+  return pending.size === 0
+    ? deployment
+    : new SavedState(deployment, unscoped).renameZones(pending).restore();
+}
+
+/** Finds the peers that are a configured zone in the middle of a rename, and maps their names to that zone's. */
+function findPendingRenames(earlier: readonly ZoneIdentity[], current: readonly ZoneIdentity[]): ZoneRenames {
   const unregistered = current.filter(({ nbGlobal, registration }) => nbGlobal && !registration);
   return new Map(
     unregistered.flatMap(({ name }) => {

@@ -1,5 +1,6 @@
 import type { Mute } from "#analysis/doctor/index";
 import type { DeploymentState } from "#deployment/state/deployment-state";
+import type { LossOutcome } from "../losses/loss-outcomes.ts";
 import type { HealthSummary } from "../shards/health-summary.ts";
 
 /** The latest results of a `HealthMonitor`. */
@@ -33,4 +34,9 @@ export interface MonitorReport {
   readonly evaluations: number;
   /** How often a path was retired. */
   readonly retiredPaths: number;
+  /**
+   * What has become of the paths of the current and recent IC0655 findings, by identity, also across a restart. A
+   * finding that has ended and has no entry was repaired.
+   */
+  readonly lossOutcomes?: ReadonlyMap<string, LossOutcome>;
 }

@@ -6,6 +6,7 @@ import { createPathMatcher } from "#analysis/doctor/confirmation/finding-confirm
 import type { DoctorFinding, DoctorReport, FindingConfirmer, Mute } from "#analysis/doctor/index";
 import { applyMutes, getFindingState } from "#analysis/doctor/index";
 import { listFindingZones } from "#analysis/doctor/model/doctor-finding";
+import { PathDivider } from "#analysis/paths/path-divider";
 import type { PathGroup, PathNetwork } from "#analysis/paths/paths";
 import { isBroken, listEnds } from "#analysis/paths/paths";
 import type { PathCounts } from "#analysis/paths/summary";
@@ -28,7 +29,6 @@ import { SEVERITIES } from "#core/util/severity";
 import type { Steps } from "#core/util/steps";
 import { findRoutingDomain } from "#deployment/domains/routing-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import { PathDivider } from "./path-divider.ts";
 
 interface TenantSummary extends TenantStatus {
   /** The zones on which the state depends. */
@@ -150,6 +150,11 @@ export function* summarizeHealth(
       .filter(({ severity }) => severity === "error")
       .flatMap(({ id, zone }) => overdue.get(id)?.map((key) => ({ zone, key })) ?? []),
   };
+}
+
+/** Lists the paths of all routing domains of a summary. */
+export function listPathGroups({ paths }: HealthSummary): PathGroup[] {
+  return paths.flatMap(({ groups }) => groups);
 }
 
 /** Checks whether a summary is valid for the given mutes, because they hide exactly its muted findings. */

@@ -1,9 +1,10 @@
 /** Decides whether a path that still delivers some traffic is closed or only narrowed. */
 
+import type { TransportProtocol } from "#analysis/paths/paths";
 import { memoizeByIdentity } from "#core/model/index";
 import { groupByKeys, selectDistinct } from "#core/util/group-by";
 import type { PathEnd } from "../ends/networks.ts";
-import { divideServices, encodeAddress } from "../packets/encoding.ts";
+import { divideServices, encodeAddress, selectServices } from "../packets/encoding.ts";
 import type { Interval, PacketField, PacketSet, PacketSpace } from "../packets/packet-space.ts";
 import { NO_PACKETS } from "../packets/packet-space.ts";
 import { cutsOffMoreHosts } from "../probes/compare-probes.ts";
@@ -34,6 +35,24 @@ export function findPartialLoss(
   const unite = (selected: typeof classes) =>
     selected.reduce((sum, { packets }) => space.unite(sum, packets), NO_PACKETS);
   return { space, arrived: unite(arrived), remaining: unite(remaining) };
+}
+
+/**
+ * Lists the protocols of which some requests work for all hosts in the first state. Returns undefined if all requests
+ * work, or if none does.
+ */
+export function listWorkingProtocols(
+  space: PacketSpace,
+  classes: readonly TrafficClass<StateResults>[],
+): TransportProtocol[] | undefined {
+  if (!classes.some(({ result: [own] }) => own?.works)) return undefined;
+  const working = classes.filter(({ result: [own] }) => own?.works && !own.cutsOffHosts);
+  if (working.length === classes.length) return undefined;
+  return (["tcp", "udp"] as const).filter((protocol) =>
+    working.some(
+      ({ packets }) => space.intersect(packets, selectServices(space, { protocol })) !== NO_PACKETS,
+    ),
+  );
 }
 
 /**

@@ -1,7 +1,8 @@
 /** Finds the traffic that an `unreachable` assertion forbids, so that its end does not count as a loss. */
 
+import type { PathNetwork, PathSet, TransportProtocol } from "#analysis/paths/paths";
 import type { Assertion } from "#core/model/transit/assertions";
-import { parseNetwork } from "#core/net/prefix";
+import { parseNetwork, prefixContains } from "#core/net/prefix";
 import { listAttachedRouters } from "#deployment/domains/local-parts";
 import type { RouterMember } from "#deployment/domains/routing-domains";
 import { isMeantToReach, listAssertionsBetween } from "#deployment/domains/tenant-intent";
@@ -47,6 +48,37 @@ export function markForbiddenTraffic(
       { ...own, packets: space.intersect(packets, forbidden), result },
     ].filter((part) => part.packets !== NO_PACKETS);
   });
+}
+
+/**
+ * Selects the paths between two groups on which assertions forbid all requests of some protocols.
+ * @param protocols if it is empty, only an assertion about all protocols counts
+ */
+export function selectForbiddenPaths(
+  after: DeploymentState,
+  [from, to]: readonly [EndGroup, EndGroup],
+  { sources, destinations }: PathSet,
+  protocols: readonly TransportProtocol[],
+): PathSet[] {
+  const assertions = listProhibitions(after, from, to).filter(({ port }) => port === undefined);
+  const select = (networks: readonly PathNetwork[], text: string | undefined) => {
+    const covered = parseNetwork(text ?? "");
+    return networks.filter(({ prefix }) => {
+      const own = parseNetwork(prefix);
+      return own !== null && (covered === null ? own.length > 0 : prefixContains(covered, own));
+    });
+  };
+  const coversProtocols = ({ protocol, from_prefix, to_prefix }: Assertion) => {
+    const alike = assertions.filter(
+      (other) => other.from_prefix === from_prefix && other.to_prefix === to_prefix,
+    );
+    const isCovered = (lost: TransportProtocol) => alike.some((other) => other.protocol === lost);
+    return protocol === undefined || (protocols.length > 0 && protocols.every(isCovered));
+  };
+  return assertions.filter(coversProtocols).map(({ from_prefix, to_prefix }) => ({
+    sources: select(sources, from_prefix),
+    destinations: select(destinations, to_prefix),
+  }));
 }
 
 /**

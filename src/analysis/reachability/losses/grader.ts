@@ -54,7 +54,8 @@ export const LOSS_RULES: readonly (readonly [applies: (facts: LossFacts) => bool
   [() => true, "narrowed"],
 ];
 
-function selectGrade(facts: LossFacts): LossGrade {
+/** Applies `LOSS_RULES`. */
+export function selectGrade(facts: LossFacts): LossGrade {
   return LOSS_RULES.find(([applies]) => applies(facts))?.[1] ?? "unknown";
 }
 
@@ -171,7 +172,7 @@ const indexEnds = memoizeByIdentity(({ ends }: EndGroup) => new Map(ends.map((en
  * such a VM must not be more severe than deleting its route. A port that was renamed or pinned to another chassis has
  * lost its binding through that change.
  */
-function endsAtStoppedVms(states: ComparedStates, causes: readonly PathCause[]): boolean {
+export function endsAtStoppedVms(states: ComparedStates, causes: readonly PathCause[]): boolean {
   const isStoppedNexthop = ({ cause, zone, row }: PathCause) => {
     const [earlier, port] = states.map(({ loadedZones }) =>
       loadedZones.get(zone)?.view.nb.Logical_Switch_Port.get(row?.uuid),

@@ -1,6 +1,6 @@
 /** The results of the traffic between two groups of ends, in each state of a deployment. */
 
-import type { PathGroup } from "#analysis/paths/paths";
+import type { PathGroup, TransportProtocol } from "#analysis/paths/paths";
 import type { ChassisDependency } from "#analysis/trace/index";
 import type { EndGroup } from "../ends/end-groups.ts";
 import type { PacketSet, PacketSpace } from "../packets/packet-space.ts";
@@ -10,6 +10,8 @@ import type { TrafficClass } from "./traffic-classes.ts";
 /** A set of paths. Each state has a result for each class of their traffic, or null if it lacks the paths. */
 export interface ProbedPaths extends Pick<PathGroup, "sources" | "destinations" | "transits"> {
   readonly results: readonly (readonly ProbeResult[] | null)[];
+  /** See `listWorkingProtocols`. Absent if the paths were evaluated in several states. */
+  readonly protocols?: readonly TransportProtocol[] | undefined;
 }
 
 /** The paths between two groups of ends. */

@@ -1,6 +1,6 @@
 import { onAbort } from "ovsdb-client-ts/internal";
 import type { Mute } from "#analysis/doctor/index";
-import type { HistoryTiming, LossRecords, MonitorReport } from "#analysis/monitoring/index";
+import type { HistoryTiming, MonitorReport } from "#analysis/monitoring/index";
 import {
   excuseReconnectingProcesses,
   IncrementalHealth,
@@ -18,7 +18,7 @@ import { probeLiveness } from "#deployment/probes/probe-liveness";
 import { LiveDeployment, needInterconnection } from "#deployment/reader/index";
 import type { DatabaseId } from "#deployment/state/database-id";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import type { StateFile } from "./state-file.ts";
+import type { MemoryFiles, StoredMemory } from "./memory-files.ts";
 
 /** The settings of a `HealthMonitor`. Durations are in milliseconds. */
 interface HealthMonitorOptions extends ConnectionLimits {
@@ -26,8 +26,8 @@ interface HealthMonitorOptions extends ConnectionLimits {
   readonly interval: number;
   /** Returns the current mutes. It is called once per interval. */
   readonly readMutes: () => readonly Mute[];
-  /** Keeps the losses across a restart. Default: none. */
-  readonly lossFile?: StateFile<LossRecords> | undefined;
+  /** Keeps the losses and the working paths across a restart. Default: none. */
+  readonly memoryFiles?: MemoryFiles | undefined;
 }
 
 /** The default pause between two runs of the liveness analysis. */
@@ -54,8 +54,8 @@ const MAX_SHARE_OF_PROBE_TIME = 0.2;
 /** Results are outdated if their age exceeds the interval by this time. The alert rules also allow a minute. */
 const MAX_DELAY_MS = 60_000;
 
-/** How long the first evaluation waits for the loss file, and how long the end of `run` waits for its last write. */
-const LOSS_FILE_TIMEOUTS_MS = { load: 30_000, flush: 3000 } as const;
+/** How long the first evaluation waits for the state files, and how long the end of `run` waits for their last write. */
+const STATE_FILE_TIMEOUTS_MS = { load: 30_000, flush: 3000 } as const;
 
 /**
  * Follows the databases of a deployment, probes its components periodically, and evaluates its health after
@@ -91,8 +91,8 @@ export class HealthMonitor {
   readonly #returnedAt = new Map<DatabaseId, number>();
   /** The UUID of IC_NB_Global when IC-NB was last read. */
   #identity: string | undefined;
-  /** The progress of reading the loss file. Its records wait here for the next evaluation. */
-  #storedLosses: "unread" | "loading" | LossRecords | "restored" = "unread";
+  /** The progress of reading the state files. Their contents wait here for the next evaluation. */
+  #storedMemory: "unread" | "loading" | StoredMemory | "restored" = "unread";
   #wakeProbes = () => {};
   #wakeEvaluation = () => {};
 
@@ -172,7 +172,8 @@ export class HealthMonitor {
     await this.#waitForReplicas(signal);
     await this.#probe(signal, true);
     await Promise.all([this.#runProbes(signal), this.#runEvaluations(signal, onUpdate)]);
-    if (this.#options.lossFile) await waitAtMost(this.#options.lossFile.flush(), LOSS_FILE_TIMEOUTS_MS.flush);
+    if (this.#options.memoryFiles)
+      await waitAtMost(this.#options.memoryFiles.flush(), STATE_FILE_TIMEOUTS_MS.flush);
   }
 
   /** Closes the connections. */
@@ -181,7 +182,7 @@ export class HealthMonitor {
   }
 
   #buildReport(deployment: DeploymentState): MonitorReport {
-    const { health, isComplete, isStarting, evaluations, retiredPaths } = this.#incremental;
+    const { health, isComplete, isStarting, evaluations, retiredPaths, lossOutcomes } = this.#incremental;
     return {
       deployment,
       health,
@@ -191,6 +192,7 @@ export class HealthMonitor {
       analyzedAt: this.#analyzedAt,
       evaluations,
       retiredPaths,
+      lossOutcomes,
     };
   }
 
@@ -287,8 +289,9 @@ export class HealthMonitor {
       );
       await this.#evaluation;
       if (signal.aborted) return;
-      if (this.#identity !== undefined && this.#storedLosses === "restored")
-        this.#options.lossFile?.save(this.#identity, this.#incremental.memory.listRecords(performance.now()));
+      const { snapshot } = this.#incremental.memory;
+      if (this.#identity !== undefined && this.#storedMemory === "restored" && snapshot !== null)
+        this.#options.memoryFiles?.save(this.#identity, snapshot, this.#report.isComplete);
       onUpdate(this.#report);
       const wait = Math.min(this.#incremental.dueAt - performance.now(), this.#options.interval);
       if (wait > 0 && !this.#hasNewInput)
@@ -305,7 +308,7 @@ export class HealthMonitor {
     const { memory } = this.#incremental;
     const state = await this.#live.read();
     this.#identity = state.ic.icNb.IC_NB_Global.first()?._uuid ?? this.#identity;
-    await this.#restoreLosses(signal);
+    await this.#restoreMemory(signal);
     memory.followRenames(state);
     const rows = memory.takeNeededRows();
     if (rows.length === 0) return state;
@@ -314,21 +317,21 @@ export class HealthMonitor {
     return this.#live.read();
   }
 
-  /** Reads the loss file as soon as IC-NB's identity is known. A slow file is used in a later evaluation. */
-  async #restoreLosses(signal: AbortSignal): Promise<void> {
-    const { lossFile } = this.#options;
-    if (lossFile === undefined || this.#identity === undefined) return;
-    if (this.#storedLosses === "unread") {
-      this.#storedLosses = "loading";
-      const loaded = lossFile.load(this.#identity).then((records) => {
-        this.#storedLosses = records ?? "restored";
+  /** Reads the state files as soon as IC-NB's identity is known. A slow file is used in a later evaluation. */
+  async #restoreMemory(signal: AbortSignal): Promise<void> {
+    const { memoryFiles } = this.#options;
+    if (memoryFiles === undefined || this.#identity === undefined) return;
+    if (this.#storedMemory === "unread") {
+      this.#storedMemory = "loading";
+      const loaded = memoryFiles.load(this.#identity).then((stored) => {
+        this.#storedMemory = stored;
       });
-      await waitAtMost(loaded, LOSS_FILE_TIMEOUTS_MS.load, signal);
+      await waitAtMost(loaded, STATE_FILE_TIMEOUTS_MS.load, signal);
     }
-    const records = this.#storedLosses;
-    if (typeof records === "string") return;
-    await runInTimeSlices(this.#incremental.memory.restore(records, performance.now()), signal);
-    this.#storedLosses = "restored";
+    const stored = this.#storedMemory;
+    if (typeof stored === "string") return;
+    await runInTimeSlices(this.#incremental.memory.restore(...stored, performance.now()), signal);
+    this.#storedMemory = "restored";
   }
 
   /** Decides whether the next evaluation includes the deferred changes. */

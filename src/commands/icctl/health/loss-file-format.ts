@@ -4,16 +4,18 @@
  */
 import { setImmediate as yieldToEventLoop } from "node:timers/promises";
 import type { LossRecord, LossRecords } from "#analysis/monitoring/index";
-import { SavedState, selectRecords } from "#analysis/monitoring/index";
-import type { PathNetwork } from "#analysis/paths/paths";
+import { SavedState, selectBaselines } from "#analysis/monitoring/index";
 import { LOSS_GRADES } from "#analysis/paths/paths";
 import { is } from "#core/util/arguments";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import type { Steps } from "#core/util/steps";
 import { markIgnoredZones } from "#deployment/scope/ignored-zones";
 import { DeploymentState } from "#deployment/state/deployment-state";
+import { redactBundle } from "#deployment/state/redact";
 import { readSnapshot, writeSnapshot } from "#deployment/state/snapshot";
+import { LISTING_MEMBERS, NETWORKS, ZONES } from "./path-file-format.ts";
 import type { StateFormat } from "./state-file.ts";
+import { parseStateJson } from "./state-file.ts";
 
 const VERSION = 1;
 /** The maximum size of the file. */
@@ -31,22 +33,11 @@ interface StoredBaseline {
   readonly snapshot: string;
 }
 
-interface StoredLosses {
+interface StoredLosses extends Omit<LossRecords, "baselines"> {
   readonly version: number;
   readonly baselines: readonly StoredBaseline[];
-  readonly losses: readonly LossRecord[];
 }
 
-const NETWORKS = is.required(
-  is.array(
-    is.object<PathNetwork>({
-      zone: is.name,
-      router: is.required(is.nullable(is.string)),
-      switch: is.string,
-      prefix: is.name,
-    }),
-  ),
-);
 const LOSS = is.object<LossRecord>({
   sources: NETWORKS,
   destinations: NETWORKS,
@@ -56,7 +47,10 @@ const LOSS = is.object<LossRecord>({
   ),
   wasStopped: is.required(is.boolean),
   hasDrainedEnd: is.required(is.boolean),
-  baseline: is.required(is.number),
+  isExpired: is.boolean,
+  findings: is.array(is.name),
+  listing: is.object<NonNullable<LossRecord["listing"]>>(LISTING_MEMBERS),
+  baseline: is.required(is.nullable(is.number)),
   lastWorking: is.required(is.nullable(is.number)),
 });
 const BASELINE = is.object<StoredBaseline>({
@@ -67,6 +61,7 @@ const STORED_LOSSES = is.object<StoredLosses>({
   version: is.required(is.number),
   baselines: is.required(is.array(BASELINE)),
   losses: is.required(is.array(LOSS)),
+  zones: ZONES,
 });
 
 /** The loss file. It exists only while there are losses. */
@@ -84,15 +79,17 @@ export const LOSS_FORMAT: StateFormat<LossRecords> = {
     };
   },
   isSame: (left, right) =>
-    left.baselines.every((baseline, i) => baseline === right.baselines[i]) &&
-    JSON.stringify(left.losses) === JSON.stringify(right.losses),
+    left === right ||
+    (left.baselines.every((baseline, i) => baseline === right.baselines[i]) &&
+      JSON.stringify([left.losses, left.zones]) === JSON.stringify([right.losses, right.zones])),
 };
 
 /** A baseline does not change, so it is encoded only once. */
 const encodedBaselines = new WeakMap<SavedState, StoredBaseline>();
 
 /**
- * Returns the text of the file, and the number of losses that exceed its limits. The most severe losses are kept.
+ * Returns the text of the file, and the number of losses that exceed its limits. The losses take precedence over
+ * the baselines, which only supply the undo commands. Among both, the most severe ones are kept.
  *
  * @param maxBytes the maximum size of the text
  */
@@ -100,71 +97,77 @@ export async function encodeLosses(
   records: LossRecords,
   maxBytes = MAX_FILE_BYTES,
 ): Promise<{ text: string; omitted: number }> {
-  const { baselines, losses } = records;
-  const lossBytes = new Map<number, number>();
-  for (const loss of losses)
-    lossBytes.set(loss.baseline, (lossBytes.get(loss.baseline) ?? 0) + countBytes(loss));
-  const ranked = new Set([...lossBytes.keys(), ...losses.flatMap(({ lastWorking }) => lastWorking ?? [])]);
+  const { baselines, zones } = records;
+  let [bytes, rows] = [ENVELOPE_BYTES + countBytes(zones ?? []), 0];
+  const losses: LossRecord[] = [];
+  for (const loss of records.losses) {
+    const size = countBytes(loss);
+    if (bytes + size > maxBytes) break;
+    bytes += size;
+    losses.push(loss);
+  }
+  const ranked = new Set([
+    ...losses.flatMap(({ baseline }) => baseline ?? []),
+    ...losses.flatMap(({ lastWorking }) => lastWorking ?? []),
+  ]);
   const selected = new Set<number>();
-  let [bytes, rows] = [ENVELOPE_BYTES, 0];
   for (const position of ranked) {
     const baseline = baselines[position];
     if (baseline === undefined || rows + baseline.rowCount > MAX_ROWS) continue;
-    const size = countBytes(await encodeBaseline(baseline)) + (lossBytes.get(position) ?? 0);
+    const size = countBytes(await encodeBaseline(baseline));
     if (bytes + size > maxBytes) break;
     bytes += size;
     rows += baseline.rowCount;
     selected.add(position);
   }
-  const kept = selectRecords(records, (position) => selected.has(position));
+  const kept = selectBaselines({ baselines, losses }, (position) => selected.has(position));
   const stored: StoredLosses = {
     version: VERSION,
     baselines: await Promise.all(kept.baselines.map(encodeBaseline)),
     losses: kept.losses,
+    zones,
   };
-  return { text: `${JSON.stringify(stored)}\n`, omitted: losses.length - kept.losses.length };
+  return { text: `${JSON.stringify(stored)}\n`, omitted: records.losses.length - losses.length };
 }
 
 /** Parses the text of a file. @throws Error if it is invalid, or has another version */
 export async function decodeLosses(text: string): Promise<LossRecords> {
-  const json: unknown = JSON.parse(text);
-  const { version }: { version?: unknown } = Object(json);
-  if (typeof version === "number" && version !== VERSION)
-    throw new Error(`unsupported format version ${version}`);
-  const error = STORED_LOSSES(json, "file");
-  if (error !== undefined) throw new Error(error);
-  // The cast is safe because the rule has checked every member.
-  const stored = json as StoredLosses;
+  const stored = parseStateJson<StoredLosses>(text, VERSION, STORED_LOSSES);
   const baselines: SavedState[] = [];
   for (const baseline of stored.baselines) baselines.push(await decodeBaseline(baseline));
-  if (stored.losses.some(({ baseline }) => baselines[baseline] === undefined))
+  if (
+    stored.losses.some(
+      ({ baseline, listing }) => (baseline === null ? listing : baselines[baseline]) === undefined,
+    )
+  )
     throw new Error("a loss has no baseline");
-  return { baselines, losses: stored.losses };
+  return { baselines, losses: stored.losses, zones: stored.zones };
 }
 
-/** Includes the comma that follows an element, and allows for a `lastWorking` that becomes null. */
+/** Includes the comma that follows an element, and allows for two positions that become null. */
 function countBytes(element: object): number {
-  return Buffer.byteLength(JSON.stringify(element)) + "null".length;
+  return Buffer.byteLength(JSON.stringify(element)) + 2 * "null".length;
 }
 
 async function encodeBaseline(saved: SavedState): Promise<StoredBaseline> {
   const known = encodedBaselines.get(saved);
   if (known !== undefined) return known;
   const dumps = await runBetweenEvents(saved.dump());
-  const snapshot = await writeSnapshot(dumps, new Date().toISOString());
+  const snapshot = await writeSnapshot(
+    redactBundle({ dumps, reports: new Map() }).dumps,
+    new Date().toISOString(),
+  );
   const stored = { transitCount: dumps.scope?.transitCount ?? null, snapshot: snapshot.toString("base64") };
   encodedBaselines.set(saved, stored);
   return stored;
 }
 
-async function decodeBaseline(stored: StoredBaseline): Promise<SavedState> {
-  const { transitCount, snapshot } = stored;
+/** The result is encoded again for the next write, because an earlier release has not redacted it. */
+async function decodeBaseline({ transitCount, snapshot }: StoredBaseline): Promise<SavedState> {
   const { dumps } = await readSnapshot(Buffer.from(snapshot, "base64"), MAX_DECOMPRESSED_SNAPSHOT_BYTES);
   const whole = markIgnoredZones(new DeploymentState(dumps));
   const scope = transitCount === null ? {} : { scope: { selector: {}, transitCount } };
-  const saved = new SavedState(new DeploymentState({ ...whole.dumps, ...scope }, whole.rows), whole);
-  encodedBaselines.set(saved, stored);
-  return saved;
+  return new SavedState(new DeploymentState({ ...whole.dumps, ...scope }, whole.rows), whole);
 }
 
 async function runBetweenEvents<R>(steps: Steps<R>): Promise<R> {

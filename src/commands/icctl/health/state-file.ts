@@ -167,6 +167,27 @@ export class StateFile<T> {
   }
 }
 
+/**
+ * Parses the text of a state file that is a JSON object with the member `version`.
+ *
+ * @param rule checks every member of `T`, and returns the first error
+ * @throws Error if the text is invalid, or has another version
+ */
+export function parseStateJson<T>(
+  text: string,
+  expectedVersion: number,
+  rule: (value: unknown, name: string) => string | undefined,
+): T {
+  const json: unknown = JSON.parse(text);
+  const { version }: { version?: unknown } = Object(json);
+  if (typeof version === "number" && version !== expectedVersion)
+    throw new Error(`unsupported format version ${version}`);
+  const error = rule(json, "file");
+  if (error !== undefined) throw new Error(error);
+  // The cast is safe because the rule has checked every member.
+  return json as T;
+}
+
 function isMissing(error: unknown): boolean {
   return getErrno(error) === "ENOENT" || getErrno(error) === "ENOTDIR";
 }

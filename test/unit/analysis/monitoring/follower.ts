@@ -5,9 +5,13 @@ import type { Mute, MutedDiagnosis } from "#analysis/doctor/index";
 import { DOCTOR_CHECKS, FindingConfirmer } from "#analysis/doctor/index";
 import { IncrementalHealth } from "#analysis/monitoring/incremental-health";
 import type { LossRecords } from "#analysis/monitoring/losses/loss-records";
+import type { MemorySnapshot } from "#analysis/monitoring/losses/memory-snapshot";
+import type { PathList } from "#analysis/monitoring/losses/path-list";
 import type { MonitorReport } from "#analysis/monitoring/reports/monitor-report";
 import { getShownState } from "#analysis/status/health";
 import { omitOtherTenants } from "#analysis/status/selected-findings";
+import { decodeLosses, encodeLosses } from "#commands/icctl/health/loss-file-format";
+import { decodePaths, encodePaths } from "#commands/icctl/health/path-file-format";
 import { buildStatusResults } from "#commands/icctl/health/results";
 import { runSteps } from "#core/util/steps";
 import { createEmptyRowSource, DeploymentState } from "#deployment/state/deployment-state";
@@ -54,10 +58,15 @@ export class Follower {
   mutes: Mute[];
   #deployment: DeploymentState;
 
-  constructor(deployment = buildDeployment(), mutes: Mute[] = [], restored?: LossRecords) {
+  constructor(
+    deployment = buildDeployment(),
+    mutes: Mute[] = [],
+    losses: LossRecords | null = null,
+    paths: PathList | null = null,
+  ) {
     this.mutes = mutes;
     this.#deployment = deployment;
-    if (restored) runSteps(this.incremental.memory.restore(restored, performance.now()));
+    runSteps(this.incremental.memory.restore(losses, paths, performance.now()));
     this.advance(0);
   }
 
@@ -76,7 +85,7 @@ export class Follower {
   }
 
   get report(): MonitorReport {
-    const { health, isComplete, isStarting, evaluations, retiredPaths } = this.incremental;
+    const { health, isComplete, isStarting, evaluations, retiredPaths, lossOutcomes } = this.incremental;
     const analyzedAt = { monotonic: 1, epoch: 1 };
     return {
       deployment: this.#deployment,
@@ -86,8 +95,24 @@ export class Follower {
       isStarting,
       evaluations,
       retiredPaths,
+      lossOutcomes,
       analyzedAt,
     };
+  }
+
+  get snapshot(): MemorySnapshot {
+    const { snapshot } = this.incremental.memory;
+    if (snapshot === null) throw new Error("nothing was evaluated");
+    return snapshot;
+  }
+
+  /** Starts another process with the files that this one writes at its stop. */
+  async restart(deployment: DeploymentState, downtime = 0, maxLossBytes?: number): Promise<Follower> {
+    const losses = await encodeLosses(this.snapshot.records, maxLossBytes);
+    const { text } = encodePaths(this.snapshot.paths);
+    vi.advanceTimersByTime(downtime);
+    const paths = text === null ? null : decodePaths(text);
+    return new Follower(deployment, this.mutes, await decodeLosses(losses.text), paths);
   }
 
   get codes(): string[] {

@@ -81,9 +81,9 @@ describe("a policy is edited, so that it opens TCP and closes UDP", () => {
     expect(follower.advance(TIMEOUT_MS).losses).toEqual(["IC0655 az1"]);
   });
 
-  test("the undo is a loss after the first loss has been forgotten", () => {
+  test("the undo is not a loss after a day either", () => {
     const follower = followEdit().advance(DAY_MS).change(buildPolicy("tcp"));
-    expect(follower.advance(TIMEOUT_MS).losses).toEqual(["IC0655 az1"]);
+    expect(follower.advance(TIMEOUT_MS).losses).toEqual([]);
   });
 
   test("a revert that also closes the paths of a later change reports only these paths", () => {
@@ -173,12 +173,6 @@ test("a path that closes while its zone is drained is reported after the undrain
   );
   expect(follower.advance(2 * DAY_MS).losses).toEqual([]);
   expect(follower.change(buildTenants(dropTraffic(2))).advance(TIMEOUT_MS).losses).toEqual(["IC0655 az1"]);
-});
-
-test("a lost path is forgotten after 24 hours", () => {
-  const follower = followLoss(dropTraffic(2));
-  expect(follower.advance(DAY_MS - 2 * TIMEOUT_MS - 1).losses).toEqual(["IC0655 az1"]);
-  expect(follower.advance(1).losses).toEqual([]);
 });
 
 test("the loss of all paths cuts off the zone that has changed, and a mute accepts it", () => {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { PathDivider } from "#analysis/monitoring/shards/path-divider";
+import { PathDivider } from "#analysis/paths/path-divider";
 import { formatPathSet, parsePaths } from "../paths/fixtures.ts";
 
 const PATHS = "az1/a 1, az1/a 2 > az2/b 3, az2/b 4";

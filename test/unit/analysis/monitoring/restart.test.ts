@@ -1,30 +1,30 @@
 // Tests the losses that a monitor reads from its file, and those of a renamed zone.
 
+import { readFileSync } from "node:fs";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { isLocalPath } from "#analysis/paths/paths";
 import { decodeLosses, encodeLosses } from "#commands/icctl/health/loss-file-format";
-import type { DeploymentState } from "#deployment/state/deployment-state";
+import { readSnapshot } from "#deployment/state/snapshot";
 import type { Row } from "#test/harness/analysis/deployment-fixture";
 import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
-import { setZoneOptions } from "#test/harness/analysis/fixture-mutations";
 import { buildHubFixture, convergeFixture } from "../reachability/hub-fixture.ts";
 import { DAY_MS, Follower, omitDatabases, TIMEOUT_MS } from "./follower.ts";
-import { buildTenants, dropTraffic, followLoss, listFaults } from "./two-tenants.ts";
+import {
+  buildTenants,
+  drain,
+  dropTraffic,
+  followLoss,
+  listFaults,
+  renameNb,
+  renameRow,
+} from "./two-tenants.ts";
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ["performance", "Date"] }));
 afterEach(() => void vi.useRealTimers());
 
-const listRecords = ({ incremental }: Follower) => incremental.memory.listRecords(performance.now());
-
-async function restart(follower: Follower, deployment: DeploymentState, downtime = 0): Promise<Follower> {
-  const { text } = await encodeLosses(listRecords(follower));
-  vi.advanceTimersByTime(downtime);
-  return new Follower(deployment, follower.mutes, await decodeLosses(text));
-}
-
 test("the first result after a restart has the same finding and start time", async () => {
   const before = followLoss(dropTraffic(2));
-  const after = await restart(before, buildTenants(dropTraffic(2)), TIMEOUT_MS);
+  const after = await before.restart(buildTenants(dropTraffic(2)), TIMEOUT_MS);
   const describe = ({ report: { health } }: Follower) => ({
     findings: health.findings.map(({ id, severity, text, fix }) => ({ id, severity, text, fix })),
     times: health.lostPaths.map(({ since }) => since),
@@ -36,15 +36,15 @@ test("the first result after a restart has the same finding and start time", asy
 test("a restored loss is reported at once if the system clock has been set back", async () => {
   const before = followLoss(dropTraffic(2));
   vi.setSystemTime(Date.now() - DAY_MS);
-  const after = await restart(before, buildTenants(dropTraffic(2)));
+  const after = await before.restart(buildTenants(dropTraffic(2)));
   expect(after.losses).toEqual(["IC0655 az1"]);
 });
 
 test("a restart does not confirm a loss that has not lasted for the timeout", async () => {
   const lost = buildTenants(dropTraffic(2));
   const before = new Follower(buildTenants()).change(lost).advance(TIMEOUT_MS / 2);
-  expect((await restart(before, lost)).losses).toEqual([]);
-  expect((await restart(before.advance(TIMEOUT_MS / 2), lost)).losses).toEqual(["IC0655 az1"]);
+  expect((await before.restart(lost)).losses).toEqual([]);
+  expect((await before.advance(TIMEOUT_MS / 2).restart(lost)).losses).toEqual(["IC0655 az1"]);
 });
 
 test("a local loss is restored only if it was recorded, as it is not by a release without local paths", async () => {
@@ -56,7 +56,7 @@ test("a local loss is restored only if it was recorded, as it is not by a releas
     return (await convergeFixture(buildHubFixture(routers))).getState();
   };
   const [working, lost] = [await build([]), await build([{ priority: 1, match: "ip4", action: "drop" }])];
-  const records = listRecords(new Follower(working).change(lost).advance(TIMEOUT_MS));
+  const records = new Follower(working).change(lost).advance(TIMEOUT_MS).snapshot.records;
   const countLocal = (losses: typeof records.losses) =>
     new Follower(lost, [], { ...records, losses })
       .advance(TIMEOUT_MS)
@@ -70,50 +70,68 @@ test("a mute applies to a restored loss", async () => {
   const before = followLoss(dropTraffic(2));
   const id = before.report.health.findings.find(({ code }) => code === "IC0655")?.id ?? "";
   before.mutes = [{ code: "IC0655", row: null, until: null, ids: [id] }];
-  const after = await restart(before, buildTenants(dropTraffic(2)));
+  const after = await before.restart(buildTenants(dropTraffic(2)));
   expect(after.losses).toEqual([]);
   expect(after.report.health.mutedFindings).toMatchObject([{ id }]);
-});
-
-test("a loss ends 24 hours after its start, also if the monitor is stopped at that time", async () => {
-  const [before, lost] = [followLoss(dropTraffic(2)), buildTenants(dropTraffic(2))];
-  const after = await restart(before, lost, DAY_MS / 2);
-  expect(after.losses).toEqual(["IC0655 az1"]);
-  expect((await restart(after, lost, DAY_MS / 2)).advance(TIMEOUT_MS).losses).toEqual([]);
-  expect(after.advance(0).losses).toEqual([]);
 });
 
 test("a policy that gets its narrow match back while the monitor is stopped ends the loss", async () => {
   const narrow = buildTenants(dropTraffic(2, "tcp.dst == 23"));
   const before = new Follower(narrow).change(buildTenants(dropTraffic(2))).advance(TIMEOUT_MS);
   expect(before.losses).toEqual(["IC0655 az1"]);
-  const after = (await restart(before, narrow)).advance(TIMEOUT_MS);
+  const after = (await before.restart(narrow)).advance(TIMEOUT_MS);
   expect(after.report.health.lostPaths).toEqual([]);
-  expect(listRecords(after)).toEqual({ baselines: [], losses: [] });
+  expect(after.snapshot.records).toMatchObject({ baselines: [], losses: [] });
 });
 
 test("a loss is kept if the monitor starts while IC-SB cannot be read", async () => {
   const [before, lost] = [followLoss(dropTraffic(2)), buildTenants(dropTraffic(2))];
-  const after = await restart(before, omitDatabases(lost, "icSb"));
+  const after = await before.restart(omitDatabases(lost, "icSb"));
   expect(after.advance(TIMEOUT_MS).change(lost).losses).toEqual(["IC0655 az1"]);
 });
 
 test("a path that does not return from a drain is reported after a restart", async () => {
-  const drain = setZoneOptions(1, { "ovn-ic-drained": "true", "ic-route-adv": "false" });
-  const after = await restart(followLoss(drain), buildTenants(drain), 2 * DAY_MS);
+  const after = await followLoss(drain).restart(buildTenants(drain), 2 * DAY_MS);
   expect(after.change(buildTenants(dropTraffic(2))).advance(TIMEOUT_MS).losses).toEqual(["IC0655 az1"]);
 });
 
-test("the file stays within its limit, and keeps the most severe loss", async () => {
+test("the file stays within its limit, and keeps every loss and the rows of the most severe one", async () => {
   const narrow = dropTraffic(1, "tcp.dst == 23");
   const follower = new Follower(buildTenants(dropTraffic(2))).change(buildTenants(narrow, dropTraffic(2)));
   follower.change(buildTenants(narrow)).change(buildTenants(narrow, dropTraffic(2)));
-  const records = listRecords(follower.advance(TIMEOUT_MS));
+  const { records } = follower.advance(TIMEOUT_MS).snapshot;
   const limit = (await encodeLosses(records)).text.length - 1;
   const { text, omitted } = await encodeLosses(records, limit);
   expect(text.length).toBeLessThan(limit);
-  expect(omitted).toBe(2);
-  expect((await decodeLosses(text)).losses).toMatchObject([{ grade: "closed" }, { grade: "closed" }]);
+  expect(omitted).toBe(0);
+  const [closed, narrowed] = [
+    { grade: "closed", baseline: 0 },
+    { grade: "narrowed", baseline: null },
+  ];
+  expect((await decodeLosses(text)).losses).toMatchObject([closed, closed, narrowed, narrowed]);
+});
+
+test("a file of the first release opens, and its secrets are redacted when it is written again", async () => {
+  const sample = readFileSync(new URL("first-release.losses", import.meta.url), "utf8");
+  const readRows = async (text: string) => {
+    const { dumps } = await readSnapshot(Buffer.from(JSON.parse(text).baselines[0].snapshot, "base64"));
+    return JSON.stringify(dumps);
+  };
+  const setSecret =
+    (password: string): FixtureMutation =>
+    (fixture) =>
+      fixture.set("az1.nb", "Logical_Router_Policy", "drop2", { options: { password } });
+  const lost = buildTenants(dropTraffic(2), setSecret("hunter3"));
+  const first = new Follower(lost, [], await decodeLosses(sample));
+  expect(listFaults(first)).toEqual(["ts2 failed IC0655"]);
+  expect(first.report.health.lostPaths[0]?.since).toBe(JSON.parse(sample).losses[0].since);
+  expect(await readRows(sample)).toContain("hunter2");
+  expect(await readRows((await encodeLosses(first.snapshot.records)).text)).not.toContain("hunter");
+
+  const { findings } = (await first.restart(lost)).report.health;
+  const finding = JSON.stringify(findings.filter(({ code }) => code === "IC0655"));
+  expect(finding).toContain("match=");
+  expect(finding).not.toMatch(/hunter|redacted|password/);
 });
 
 test.each([
@@ -123,13 +141,9 @@ test.each([
   ["a missing baseline", '"baseline":0', '"baseline":9'],
   ["a damaged snapshot", '"snapshot":"', '"snapshot":"AAAA'],
 ])("a file with %s is rejected", async (_, valid, invalid) => {
-  const { text } = await encodeLosses(listRecords(followLoss(dropTraffic(2))));
+  const { text } = await encodeLosses(followLoss(dropTraffic(2)).snapshot.records);
   await expect(decodeLosses(text.replace(valid, invalid))).rejects.toThrow();
 });
-
-const renameNb: FixtureMutation = (fixture) => fixture.set("az1.nb", "NB_Global", "az1", { name: "paris" });
-const renameRow: FixtureMutation = (fixture) =>
-  fixture.set("ic.sb", "Availability_Zone", "az1", { _uuid: "az1", name: "paris" });
 
 test.each([
   ["at once", []],

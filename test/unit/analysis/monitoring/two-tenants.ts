@@ -1,6 +1,7 @@
 import { listStateFaults } from "#analysis/monitoring/reports/state-faults";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
+import { setZoneOptions } from "#test/harness/analysis/fixture-mutations";
 import { buildTenantFixture, getTenantNames } from "../doctor/tenant-fixture.ts";
 import { Follower, TIMEOUT_MS } from "./follower.ts";
 
@@ -24,6 +25,25 @@ export const dropTraffic =
         action: "drop",
       })
       .set("az1.nb", "Logical_Router", getTenantNames(tenant, 1).router, { policies: [`drop${tenant}`] });
+
+/** Removes both ports of a tenant's attachment in az1. */
+export const detach =
+  (tenant: number): FixtureMutation =>
+  (fixture) => {
+    const { transit, router, port, switchPort } = getTenantNames(tenant, 1);
+    return fixture
+      .drop("az1.nb", "Logical_Switch_Port", switchPort)
+      .set("az1.nb", "Logical_Switch", transit, { ports: [getTenantNames(tenant, 2).switchPort] })
+      .drop("az1.nb", "Logical_Router_Port", port)
+      .drop("az1.nb", "Gateway_Chassis", port)
+      .set("az1.nb", "Logical_Router", router, { ports: [`${router}-ls1`] });
+  };
+
+export const drain = setZoneOptions(1, { "ovn-ic-drained": "true", "ic-route-adv": "false" });
+export const renameNb: FixtureMutation = (fixture) =>
+  fixture.set("az1.nb", "NB_Global", "az1", { name: "paris" });
+export const renameRow: FixtureMutation = (fixture) =>
+  fixture.set("ic.sb", "Availability_Zone", "az1", { _uuid: "az1", name: "paris" });
 
 export function listFaults({ report }: Follower): string[] {
   return listStateFaults(report).map(({ az, tenant, state, code }) => `${az}${tenant} ${state} ${code}`);

@@ -70,7 +70,8 @@ export function findCutOffZones(
   return [...stopped].filter((zone) => loadedZones.has(zone)).sort();
 }
 
-function listLinkedZones(paths: PathSet): string[] {
+/** Lists the zones that the loss of some paths can cut off. */
+export function listLinkedZones(paths: PathSet): string[] {
   return isLocalPath(paths) ? [] : listEndZones(paths);
 }
 

@@ -6,6 +6,8 @@ import { followMuteFile } from "#commands/icctl/files/mute-file";
 import { DEFAULT_INTERVAL_SECONDS, HealthMonitor } from "#commands/icctl/health/health-monitor";
 import { IncidentRecorder } from "#commands/icctl/health/incident-recorder";
 import { LOSS_FORMAT } from "#commands/icctl/health/loss-file-format";
+import { MemoryFiles } from "#commands/icctl/health/memory-files";
+import { PATH_FORMAT } from "#commands/icctl/health/path-file-format";
 import type { StateFormat } from "#commands/icctl/health/state-file";
 import { StateFile } from "#commands/icctl/health/state-file";
 import { getConnections } from "#commands/shared/databases/connections";
@@ -52,11 +54,13 @@ async function runMonitor(options: MonitorOptions): Promise<number> {
   setUpV8();
   const endpoints = await selectDeployment(options, "read");
   const access = resolveWebAccess(options);
+  const lossFile = selectStateFile(LOSS_FORMAT, options.metricsListen);
+  const pathFile = selectStateFile(PATH_FORMAT, options.metricsListen);
   const monitor = new HealthMonitor(endpoints, {
     ...getConnections(),
     interval: toTimeoutMs(options.interval),
     readMutes: followMuteFile(options.config, log),
-    lossFile: selectStateFile(LOSS_FORMAT, options.metricsListen),
+    memoryFiles: lossFile && pathFile && new MemoryFiles(lossFile, pathFile),
   });
   const signals = new TerminationSignals();
   try {

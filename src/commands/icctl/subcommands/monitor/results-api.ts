@@ -5,7 +5,7 @@
 import type { ServerResponse } from "node:http";
 import { setTimeout as delay } from "node:timers/promises";
 import type { IncidentHistory, MonitorReport } from "#analysis/monitoring/index";
-import { buildMonitorDiagnosis, LOSS_RETENTION_MS, selectIncidents } from "#analysis/monitoring/index";
+import { buildMonitorDiagnosis, selectIncidents } from "#analysis/monitoring/index";
 import type { IncidentList } from "#analysis/topology/incidents";
 import { findVmPorts } from "#analysis/topology/index";
 import type { HealthMonitor } from "#commands/icctl/health/health-monitor";
@@ -113,9 +113,7 @@ export class ResultsApi {
     return {
       ageSeconds: countSecondsSince(analyzedAt.monotonic),
       ...(deferredSince !== undefined && { deferredSeconds: countSecondsSince(deferredSince) }),
-      remembersSince: new Date(
-        Math.max(this.#recorder.history.startedAt ?? 0, analyzedAt.epoch - LOSS_RETENTION_MS),
-      ).toISOString(),
+      remembersSince: new Date(this.#recorder.history.startedAt ?? analyzedAt.epoch).toISOString(),
     };
   }
 }

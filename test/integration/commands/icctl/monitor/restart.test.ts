@@ -47,7 +47,7 @@ function expectFaults(monitor: RunningMonitor, samples: Record<string, number>):
   return expectEventually(() => monitor.read("ovn_ic_fault"), samples);
 }
 
-test("a restart keeps the current losses, and ends the one that was repaired meanwhile", async () => {
+test("a restart keeps the current losses, ends a repaired one, and finds one that started meanwhile", async () => {
   const { start, file, directory } = await createService();
   const first = await start();
   await dropTraffic(1);
@@ -62,9 +62,11 @@ test("a restart keeps the current losses, and ends the one that was repaired mea
   expect(await second.read("ovn_ic_fault")).toEqual(getFault(1));
   await second.stop("SIGKILL");
 
+  await dropTraffic(3);
   const third = await start();
-  expect(await third.read("ovn_ic_fault")).toEqual(getFault(1));
-  await nbctl("lr-policy-del vpc-t1");
+  expect(await third.read("ovn_ic_fault")).toMatchObject(getFault(1));
+  await expectFaults(third, { ...getFault(1), ...getFault(3) });
+  await nbctl("lr-policy-del vpc-t1", "lr-policy-del vpc-t3");
   await expectFaults(third, {});
   await third.stop();
   expect(readdirSync(directory).filter((name) => name.endsWith(".losses"))).toEqual([]);

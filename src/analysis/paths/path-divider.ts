@@ -1,10 +1,10 @@
 /** Matches sets of paths whose networks are grouped differently. */
 
-import type { PathNetwork, PathSet } from "#analysis/paths/paths";
-import { countPaths } from "#analysis/paths/paths";
 import { joinKey } from "#core/model/index";
 import { groupByKeys } from "#core/util/group-by";
 import { getOrCreate } from "#core/util/maps";
+import type { PathNetwork, PathSet } from "./paths.ts";
+import { countPaths, getNetworkKey } from "./paths.ts";
 
 /** A part of a divided set, and the indexed set that contains it, if there is one. */
 export interface MatchedPaths<T> extends PathSet {
@@ -64,8 +64,7 @@ function listOwnerPairs({ sources, destinations }: PathSet): string[] {
 
 /** Returns the networks that are among `others`, and those that are not. */
 function partition(networks: readonly PathNetwork[], others: readonly PathNetwork[]) {
-  const getKey = (network: PathNetwork) => joinKey(getOwnerKey(network), network.prefix);
-  const keys = new Set(others.map(getKey));
-  const parts = groupByKeys(networks, (network) => [keys.has(getKey(network))]);
+  const keys = new Set(others.map(getNetworkKey));
+  const parts = groupByKeys(networks, (network) => [keys.has(getNetworkKey(network))]);
   return [parts.get(true) ?? [], parts.get(false) ?? []] as const;
 }
