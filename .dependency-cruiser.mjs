@@ -102,6 +102,7 @@ export default {
 
     ...layered("src/web", [["util", "model"], ["draw"], ["components"], ["views"]]),
     allow("src/web/", "src/(analysis/topology|core/net|core/util)/", packages("cytoscape")),
+    allow("src/web/components/", "src/analysis/fixes/fix-command\\.ts$"),
 
     { from: { path: "^src/commands/([^/]+)/" }, to: { path: "^src/commands/($1|shared)/" } },
     allow("src/commands/(multicall/|icctl/[^/]+$|[^/]+$)", "src/commands/(?!icctl/[^/]+/)"),

@@ -31,7 +31,6 @@ import {
 } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import type { Chassis, ServiceMonitor } from "#core/schema/sb";
-import { CTL_PROGRAMS } from "#core/util/fix-command";
 import type { Fix } from "#core/util/problem";
 import { suggestArgv } from "#core/util/suggested-commands";
 import {
@@ -43,6 +42,7 @@ import type { DumpResult } from "#deployment/state/database-dump";
 import { isDatabaseDump } from "#deployment/state/database-dump";
 import type { DeploymentState, LoadedZone, ZoneState } from "#deployment/state/deployment-state";
 import { isPeer } from "#deployment/state/deployment-state";
+import { CTL_PROGRAMS } from "./fix-command.ts";
 import type { NbWrite } from "./nb-writes.ts";
 import { changeElement, formatNbctlArgv, nbCommand, setColumn, setKey } from "./nb-writes.ts";
 

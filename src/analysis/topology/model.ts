@@ -1,6 +1,6 @@
 /** The interconnection topology as self-contained JSON data, which can be rendered without a database. */
 
-import type { CtlConnection } from "#core/util/fix-command";
+import type { CtlConnection } from "#analysis/fixes/fix-command";
 import type { ZoneComponent } from "#deployment/liveness/zone-components";
 import type { UnavailableDatabase } from "#deployment/state/deployment-state";
 import type { DoctorFinding } from "../doctor/index.ts";

@@ -1,6 +1,6 @@
+import type { CtlConnection } from "#analysis/fixes/fix-command";
+import { addCtlOptions, formatFixComment } from "#analysis/fixes/fix-command";
 import type { DoctorFinding } from "#analysis/topology/model";
-import type { CtlConnection } from "#core/util/fix-command";
-import { addCtlOptions, formatFixComment } from "#core/util/fix-command";
 import { formatCommandLine } from "#core/util/printable";
 import { h } from "../util/dom.ts";
 

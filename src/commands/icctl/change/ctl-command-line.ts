@@ -10,11 +10,11 @@ import type {
 } from "ovsdb-client-ts";
 import { datumEquals, isUuid } from "ovsdb-client-ts";
 import { parseConstantSchema } from "ovsdb-client-ts/internal";
+import { CTL_PROGRAMS } from "#analysis/fixes/fix-command";
 import { datumToElements, formatAtom, formatDatum } from "#commands/shared/datum/index";
 import type { DatabaseName } from "#core/model/index";
 import { SCHEMAS } from "#core/model/index";
 import { OWNER_COLUMN } from "#core/model/rbac/index";
-import { CTL_PROGRAMS } from "#core/util/fix-command";
 import { suggestArgv } from "#core/util/suggested-commands";
 import { isDefaultValue } from "#operations/pipeline/index";
 import type { SimulatedEdit } from "#operations/pipeline/simulate/simulate-edit";

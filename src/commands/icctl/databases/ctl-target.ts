@@ -1,10 +1,10 @@
 // Finds the options with which the suggested ctl commands connect to the databases that a command has read.
 
+import type { CtlConnection } from "#analysis/fixes/fix-command";
+import { addCtlOptions } from "#analysis/fixes/fix-command";
 import type { DatabaseEndpoint, DeploymentEndpoints } from "#core/connection/endpoints";
 import type { DatabaseName } from "#core/util/default-remotes";
 import { DATABASE_NAMES, getDefaultRemote } from "#core/util/default-remotes";
-import type { CtlConnection } from "#core/util/fix-command";
-import { addCtlOptions } from "#core/util/fix-command";
 import type { Fix, Hint } from "#core/util/problem";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 

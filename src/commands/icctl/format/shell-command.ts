@@ -1,6 +1,6 @@
 import type { PeerContact } from "#analysis/doctor/index";
+import { formatFixComment, quoteInComment } from "#analysis/fixes/fix-command";
 import type { TerminalPalette } from "#commands/shared/colors";
-import { formatFixComment, quoteInComment } from "#core/util/fix-command";
 import { formatCommandLine, toPrintable } from "#core/util/printable";
 import type { Fix } from "#core/util/problem";
 import type { CtlTargets } from "../databases/ctl-target.ts";

@@ -1,8 +1,8 @@
 import { defineCheck } from "#analysis/doctor/model/check";
+import { CTL_PROGRAMS } from "#analysis/fixes/fix-command";
 import { inspectionFix } from "#analysis/fixes/fixes";
 import { SCHEMAS } from "#core/model/index";
 import { listExtendedTables, listUnknownColumns } from "#core/model/tables/unknown-columns";
-import { CTL_PROGRAMS } from "#core/util/fix-command";
 import { getTable } from "#deployment/state/deployment-state";
 
 export const unknownColumn = defineCheck({

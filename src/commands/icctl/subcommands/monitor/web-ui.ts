@@ -1,6 +1,7 @@
 /** Serves the web UI from the results of a `HealthMonitor`. The topology is built only while a client needs it. */
 
 import type { ServerResponse } from "node:http";
+import type { CtlConnection } from "#analysis/fixes/fix-command";
 import type { MonitorReport } from "#analysis/monitoring/index";
 import { buildMonitorTopology } from "#analysis/monitoring/index";
 import type { Topology } from "#analysis/topology/index";
@@ -10,7 +11,6 @@ import { renderHtml } from "#commands/icctl/format/topology-html";
 import type { HealthMonitor } from "#commands/icctl/health/health-monitor";
 import { formatError } from "#commands/shared/hints";
 import { formatJsonOutput } from "#commands/shared/json-output";
-import type { CtlConnection } from "#core/util/fix-command";
 import type { HttpRequest, HttpResponse } from "#daemon/http-server";
 import { sendResponse, textResponse } from "#daemon/http-server";
 import { addOwners } from "#operations/inventory/topology-owners";

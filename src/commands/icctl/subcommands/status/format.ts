@@ -1,3 +1,4 @@
+import { listFixNotes } from "#analysis/fixes/fix-command";
 import type {
   DeploymentStatus,
   Health,
@@ -45,7 +46,6 @@ import {
 import { formatTextTable } from "#commands/shared/format/table";
 import { describeCronJob } from "#core/model/liveness/cron-job";
 import { formatCountedNoun } from "#core/util/counted-noun";
-import { listFixNotes } from "#core/util/fix-command";
 import { putDistinctFirst } from "#core/util/group-by";
 import { compareNatural } from "#core/util/natural-order";
 import { formatCommandLine, toPrintable } from "#core/util/printable";

@@ -3,10 +3,10 @@
  * changes the default database of the shell, which can belong to another zone.
  */
 
-import type { DatabaseName } from "./default-remotes.ts";
-import { shellQuote, toPrintable } from "./printable.ts";
-import type { Fix } from "./problem.ts";
-import { nameZone } from "./zone-name.ts";
+import type { DatabaseName } from "#core/util/default-remotes";
+import { shellQuote, toPrintable } from "#core/util/printable";
+import type { Fix } from "#core/util/problem";
+import { nameZone } from "#core/util/zone-name";
 
 /** The program that edits each database. */
 export const CTL_PROGRAMS = { nb: "ovn-nbctl", sb: "ovn-sbctl", icNb: "ovn-ic-nbctl", icSb: "ovn-ic-sbctl" };
