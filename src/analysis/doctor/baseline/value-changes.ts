@@ -5,6 +5,7 @@ import { parseConstantSchema } from "ovsdb-client-ts/internal";
 import type { NbWrite } from "#analysis/fixes/nb-writes";
 import { changeElement, clearColumn, setColumn, setKey } from "#analysis/fixes/nb-writes";
 import { SCHEMAS } from "#core/model/index";
+import { redactMapValue } from "#core/model/secrets/map-values";
 import { groupByKeys } from "#core/util/group-by";
 import { REDACTED } from "#core/util/secrets";
 import { formatNameList } from "#core/util/summarize-names";
@@ -60,7 +61,11 @@ export function listValueChanges(
       // A support bundle does not show whether a secret has changed.
       if (from === to || [from, to].some((value) => String(value).includes(REDACTED))) return [];
       const label = kind === "map" ? `${name}:${key}` : name;
-      const [oldText, newText] = [format(zones[0], from), format(zones[1], to)];
+      // The text reaches logs and the history of a monitor.
+      const [oldValue, newValue] = [from, to].map((value) =>
+        kind === "map" && typeof value === "string" ? redactMapValue(key, value) : value,
+      );
+      const [oldText, newText] = [format(zones[0], oldValue), format(zones[1], newValue)];
       const text = from === undefined ? newText : oldText;
       const change = { column: name, label, key, from, to, text };
       // An empty string and 0 are the defaults, which would only lengthen the description of a whole row.
@@ -70,7 +75,7 @@ export function listValueChanges(
       }
       const isDangling = type.refTable !== null && from !== undefined && !follow(zones[1], from);
       const undo = isDangling ? undefined : restoreValue(table, now._uuid, column, key, from);
-      const entries = kind === "map" ? describeChangedEntries(from, to) : undefined;
+      const entries = kind === "map" ? describeChangedEntries(oldValue, newValue) : undefined;
       if (kind !== "set") return { ...change, text: entries ?? `${oldText} -> ${newText}`, undo };
       return { ...change, label: `${from === undefined ? "added to" : "removed from"} ${label}:`, undo };
     });

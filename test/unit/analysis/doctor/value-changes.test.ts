@@ -19,18 +19,18 @@ function buildVersion(columns: Record<string, unknown>) {
   return { zone, row: getTable(zone.rows.nb, TABLE).get(nbUuid(TABLE, "lr1-ls1")) };
 }
 
-const withOption = (key: string) => ({ options: { key } });
+const withOption = (list: string) => ({ options: { list } });
 
 test.each([
   [{}, { enabled: false }, "enabled unset -> false"],
   [{ enabled: true }, {}, "enabled true -> unset"],
-  [{}, withOption("a,b,c,d"), 'options:key unset -> "a,b,c,d"'],
-  [withOption("a,b,c,d"), {}, 'options:key "a,b,c,d" -> unset'],
-  [withOption("a,b,c"), withOption("a,b,d"), 'options:key "a,b,c" -> "a,b,d"'],
-  [withOption("a,b,c,d"), withOption("a,b,c"), 'options:key lost "d"'],
-  [withOption(""), withOption("a,b,c,d"), expect.stringMatching(/^options:key gained "a"/)],
-  [withOption("a,b,c,d"), withOption("a,b,c,e"), 'options:key lost "d" and gained "e"'],
-  [withOption("a,b,c,d"), withOption("d,c,b,a"), 'options:key "a,b,c,d" -> "d,c,b,a"'],
+  [{}, withOption("a,b,c,d"), 'options:list unset -> "a,b,c,d"'],
+  [withOption("a,b,c,d"), {}, 'options:list "a,b,c,d" -> unset'],
+  [withOption("a,b,c"), withOption("a,b,d"), 'options:list "a,b,c" -> "a,b,d"'],
+  [withOption("a,b,c,d"), withOption("a,b,c"), 'options:list lost "d"'],
+  [withOption(""), withOption("a,b,c,d"), expect.stringMatching(/^options:list gained "a"/)],
+  [withOption("a,b,c,d"), withOption("a,b,c,e"), 'options:list lost "d" and gained "e"'],
+  [withOption("a,b,c,d"), withOption("d,c,b,a"), 'options:list "a,b,c,d" -> "d,c,b,a"'],
   [
     {},
     { networks: ["10.0.9.1/24"] },
@@ -38,6 +38,7 @@ test.each([
   ],
   [withOption("secret"), withOption(REDACTED), ""],
   [withOption(REDACTED), withOption("secret"), ""],
+  [{}, { options: { password: "a,b,c,d" } }, `options:password unset -> "${REDACTED}"`],
   [{}, { external_ids: { owner: "cms" } }, ""],
 ])("a change from %j to %j is described as %j", (from, to, text) => {
   const [old, now] = [buildVersion(from), buildVersion(to)];
