@@ -39,6 +39,8 @@ export class Coverage {
   /** The time of the last report after a start, including the reports of an earlier process. */
   aliveAt: number | null;
   readonly #timing: HistoryTiming;
+  /** The last time at which an earlier process was running. */
+  readonly #earlierAliveAt: number | null;
   /** The period in which the monitor was stopped or suspended, until it has settled. */
   #stop: BlindPeriod | null;
   /** The outages by zone, until they have settled. The key null stands for the IC databases. */
@@ -47,6 +49,7 @@ export class Coverage {
   constructor(timing: HistoryTiming, aliveAt: number | null) {
     this.#timing = timing;
     this.aliveAt = aliveAt;
+    this.#earlierAliveAt = aliveAt;
     this.#stop = { start: aliveAt, settlesAt: NEVER };
   }
 
@@ -79,7 +82,7 @@ export class Coverage {
     const unread = new Set(health.skipped.flatMap(({ failed, zone }) => (failed ? [zone] : [])));
     for (const zone of unread) {
       const earlier = this.#outages.get(zone);
-      const since = this.isInStart ? null : now.epoch;
+      const since = this.isInStart(now.epoch) ? null : now.epoch;
       this.#outages.set(zone, {
         start: earlier ? earlier.start : this.aliveAt,
         since: earlier?.settlesAt === NEVER ? earlier.since : since,
@@ -101,9 +104,13 @@ export class Coverage {
       if (analyzedAt.monotonic >= settlesAt) this.#outages.delete(zone);
   }
 
-  /** Whether the current report belongs to the first analysis, which also finds the faults that are older than the monitor. */
-  get isInStart(): boolean {
-    return this.startedAt === null || this.#stop?.settlesAt === Number.NEGATIVE_INFINITY;
+  /** Checks whether the monitor has noticed a fault in its first analysis, so that the fault can be older. */
+  isInStart(noticedAt: number): boolean {
+    const { launchedAt } = this.#timing;
+
+    if (this.startedAt === null || this.#stop?.settlesAt === Number.NEGATIVE_INFINITY) return true;
+    // A loss can be confirmed after the start.
+    return noticedAt >= launchedAt && noticedAt <= this.startedAt;
   }
 
   /**
@@ -116,6 +123,7 @@ export class Coverage {
       outage.isOver && (zone === null || zones.length === 0 || zones.includes(zone)) ? outage : [],
     );
     const starts = [...outages, ...(this.#stop ? [this.#stop] : [])].map(({ start }) => start);
+    if (this.isInStart(noticedAt)) starts.push(this.#earlierAliveAt);
     if (starts.includes(null)) return null;
     const earliest = starts.reduce<number>((first, start) => Math.min(first, start ?? first), noticedAt);
     return earliest < noticedAt ? earliest : undefined;

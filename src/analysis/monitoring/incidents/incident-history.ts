@@ -211,7 +211,7 @@ export class IncidentHistory {
     const start = Math.min(lostAt, now.epoch);
     const isRestored = lostAt < this.#timing.launchedAt;
     const earliest = isRestored ? undefined : this.#coverage.findEarliestStart(zones, start);
-    const since = this.#coverage.isInStart && !isRestored ? null : toTime(start);
+    const since = this.#coverage.isInStart(start) && !isRestored ? null : toTime(start);
     return {
       occurrence: { code: finding.code, zones, transits: [], paths: [], causes: [], since },
       onset: {

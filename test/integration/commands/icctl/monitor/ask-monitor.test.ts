@@ -6,6 +6,7 @@ import { createServer } from "node:http";
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { HealthMonitor } from "#commands/icctl/health/health-monitor";
+import { IncidentRecorder } from "#commands/icctl/health/incident-recorder";
 import { ResultsApi } from "#commands/icctl/subcommands/monitor/results-api";
 import { WebUi } from "#commands/icctl/subcommands/monitor/web-ui";
 import { resolveDeploymentEndpoints } from "#commands/shared/databases/endpoints";
@@ -118,6 +119,11 @@ test("a path that a new policy closes fails its tenant, with the time, until the
     status: 0,
     stdout: expect.stringMatching(/findings? muted/),
   });
+  const history = JSON.parse((await ask(address, "status", "--history", "--json")).stdout);
+  expectJsonDefinition("monitor.json", history);
+  expect(history.incidents).toMatchObject([
+    { finding: { code: "IC0655" }, tenants: ["ts-t1"], reason: "muted" },
+  ]);
   await monitor.stop();
   expect(await ask(address, "status")).toEqual(failure("ECONNREFUSED"));
 });
@@ -125,7 +131,7 @@ test("a path that a new policy closes fails its tenant, with the time, until the
 /** Serves a monitor's responses under a path prefix, with a bell character in their free texts. */
 async function expectEscapedOutput(monitor: RunningMonitor): Promise<void> {
   const freeText = /^(condition|controller|example|hint|id|name|northd|remembersSince|since|text|zone)$/;
-  for (const command of ["status", "doctor"]) {
+  for (const command of ["status", "doctor", "incidents"]) {
     const results = await (await monitor.request(`/api/v1/${command}`)).json();
     expectJsonDefinition("monitor.json", results);
     const body = JSON.stringify(results, (key, value) =>
@@ -134,7 +140,10 @@ async function expectEscapedOutput(monitor: RunningMonitor): Promise<void> {
     const proxy = await startServer(({ url }, response) =>
       response.end(url?.startsWith("/ic/api/") ? body : ""),
     );
-    const { stdout } = await ask(`${proxy}/ic/`, command, "-v");
+    const { stdout } = await ask(
+      `${proxy}/ic/`,
+      ...(command === "incidents" ? ["status", "--history"] : [command, "-v"]),
+    );
     expect(stdout).toContain("\\x07");
     expect(stdout).not.toContain("\u0007");
   }
@@ -144,7 +153,8 @@ test("a monitor serves no results before its first analysis, or after its analys
   const interval = 10_000;
   const endpoints = resolveDeploymentEndpoints({}, (await getSandbox()).env);
   const monitor = new HealthMonitor(endpoints, { timeout: WAIT_TIMEOUT_MS, interval, readMutes: () => [] });
-  const webUi = new WebUi(monitor, new ResultsApi(monitor));
+  const recorder = new IncidentRecorder(monitor.historyTiming);
+  const webUi = new WebUi(monitor, new ResultsApi(monitor, recorder));
   const server = await listenHttp("0", {}, { fallback: (...args) => webUi.handleRequest(...args) });
   onTestFinished(async () => {
     vi.restoreAllMocks();
@@ -154,7 +164,10 @@ test("a monitor serves no results before its first analysis, or after its analys
   });
   expect(await ask(server.address, "status")).toEqual(failure("the monitor is starting"));
   const stop = new AbortController();
-  const running = monitor.run(stop.signal, (report) => webUi.update(report));
+  const running = monitor.run(stop.signal, (report) => {
+    recorder.update(report);
+    webUi.update(report);
+  });
   await waitUntil(async () => !monitor.report.isStarting, "the first analysis is complete");
   stop.abort();
   await running;
@@ -177,6 +190,13 @@ test.each<[string, string, RequestListener]>([
   ],
 ])("%s fails with: %s", async (_, reason, listener) => {
   expect(await ask(await startServer(listener), "status", createTokenOption())).toEqual(failure(reason));
+});
+
+test("--history fails for a file, and for a monitor without incidents", async () => {
+  const result = await runProgram([...OVN_ICCTL_COMMAND, "status", "--history", "--from=a.snap"]);
+  expect(result).toEqual(failure("--history requires --from URL"));
+  const older = await startServer((_, reply) => reply.writeHead(404).end("/\n/api/v1/status\n"));
+  expect(await ask(older, "status", "--history")).toEqual(failure("upgrade the monitor"));
 });
 
 test("a URL with a password is rejected, and is not printed", async () => {
