@@ -1,7 +1,6 @@
 /** Decides why a report no longer has a finding. A finding is also absent if the monitor cannot check it. */
 
 import { listSummarizedPaths } from "#analysis/doctor/assessment/broken-paths";
-import { isStopped } from "#analysis/doctor/checks/routes/path-lost";
 import type { DoctorFinding } from "#analysis/doctor/index";
 import { isLossCode } from "#analysis/doctor/run/run-checks";
 import { PathDivider } from "#analysis/paths/path-divider";
@@ -55,24 +54,22 @@ export class AbsenceJudge {
   }
 
   /** @param isListed whether the report still has the finding, although it no longer degrades a state */
-  judge(fault: FaultEvidence, isListed: boolean): Absence {
-    if (fault.causes.some((id) => this.#isMuted(id))) return "muted";
+  judge(id: string, fault: FaultEvidence, isListed: boolean): Absence {
+    if (fault.causes.some((cause) => this.#isMuted(cause))) return "muted";
     const gap = this.findGap(fault);
     if (gap !== null) return gap;
     const isLoss = isLossCode(fault.code);
-    if (isLoss) {
-      this.#lost ??= new PathDivider(this.#report.health.lostPaths);
-      const losses = listMatches(this.#lost, fault.paths);
-      if (losses.some(isStopped)) return "continues";
-      if (losses.some(({ grade }) => grade === "unknown")) return "unknown";
-    }
+    const outcome = this.#report.lossOutcomes?.get(id);
+    if (outcome === "lost")
+      return this.#listLosses(fault.paths).some(({ grade }) => grade === "unknown") ? "unknown" : "continues";
+    if (outcome !== undefined) return "retired";
     if (this.#isSubjectGone(fault)) return "retired";
     if (!isLoss && fault.transits.some((name) => this.#listGaps(name).some((own) => skips(own, fault.code))))
       return "unknown";
     if (fault.paths.length === 0) return "repaired";
     this.#current ??= new PathDivider(this.#report.health.paths.flatMap(({ groups }) => groups));
     const groups = listMatches(this.#current, fault.paths);
-    // Another fault can still break the paths of a repaired one.
+    // Another fault can still break the paths of a repaired one. A loss also has no outcome if its file was deleted.
     const isRepaired = isLoss || isListed ? groups.some(deliversAny) : groups.length > 0;
     return isRepaired ? "repaired" : "retired";
   }
@@ -85,11 +82,15 @@ export class AbsenceJudge {
   /** Returns when the paths of a finding about a loss were first lost, in milliseconds; otherwise `Infinity`. */
   findLossStart({ code, paths }: DoctorFinding): number {
     if (!isLossCode(code)) return Number.POSITIVE_INFINITY;
-    this.#lost ??= new PathDivider(this.#report.health.lostPaths);
-    return listMatches(this.#lost, listSummarizedPaths(paths)).reduce(
+    return this.#listLosses(listSummarizedPaths(paths)).reduce(
       (first, { since }) => Math.min(first, Date.parse(since)),
       Number.POSITIVE_INFINITY,
     );
+  }
+
+  #listLosses(paths: readonly PathSet[]): LostPaths[] {
+    this.#lost ??= new PathDivider(this.#report.health.lostPaths);
+    return listMatches(this.#lost, paths);
   }
 
   #isMuted(fault: string): boolean {

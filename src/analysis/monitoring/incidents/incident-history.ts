@@ -155,7 +155,7 @@ export class IncidentHistory {
       if (shown.has(id)) continue;
       const change = muted.has(id)
         ? this.#mute(id, fault, now)
-        : this.#followAbsent(id, fault, judge.judge(fault.occurrence, remarks.has(id)), report, now);
+        : this.#followAbsent(id, fault, judge.judge(id, fault.occurrence, remarks.has(id)), report, now);
       if (change !== null) changes.push(change);
     }
     return changes;

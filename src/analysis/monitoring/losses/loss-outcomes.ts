@@ -31,8 +31,12 @@ export class LossOutcomes {
     for (const { id, paths } of [...findings, ...mutedFindings]) {
       this.byFinding.set(id, "lost");
       for (const { match } of listSummarizedPaths(paths).flatMap((set) => index.divide(set)))
-        if (match && !match.findings.includes(id))
-          match.findings = [...match.findings, id].slice(-MAX_FINDINGS_PER_LOSS);
+        if (match && !match.findings.includes(id)) {
+          const ids = [...match.findings, id];
+          // No later update could change the outcome of an identity that its loss no longer has.
+          for (const dropped of ids.slice(0, -MAX_FINDINGS_PER_LOSS)) this.byFinding.delete(dropped);
+          match.findings = ids.slice(-MAX_FINDINGS_PER_LOSS);
+        }
     }
   }
 
