@@ -63,7 +63,9 @@ export class AbsenceJudge {
     if (outcome === "lost")
       return this.#listLosses(fault.paths).some(({ grade }) => grade === "unknown") ? "unknown" : "continues";
     if (outcome !== undefined) return "retired";
-    if (this.#isSubjectGone(fault)) return "retired";
+    // Without the IC databases, a tenant or a path only appears to be gone, and the stored losses may not be read yet.
+    const { hasIc } = this.#report.deployment;
+    if (hasIc && this.#isSubjectGone(fault)) return "retired";
     if (!isLoss && fault.transits.some((name) => this.#listGaps(name).some((own) => skips(own, fault.code))))
       return "unknown";
     if (fault.paths.length === 0) return "repaired";
@@ -71,7 +73,8 @@ export class AbsenceJudge {
     const groups = listMatches(this.#current, fault.paths);
     // Another fault can still break the paths of a repaired one. A loss also has no outcome if its file was deleted.
     const isRepaired = isLoss || isListed ? groups.some(deliversAny) : groups.length > 0;
-    return isRepaired ? "repaired" : "retired";
+    if (isRepaired) return "repaired";
+    return hasIc ? "retired" : "unread";
   }
 
   /** Lists the possible causes of a finding that are not muted. A mute of a cause also hides some of its effects. */

@@ -3,7 +3,7 @@ import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { buildMonitorTopology, selectIncidents } from "#analysis/monitoring/index";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
-import { Follower, omitNb, TIMEOUT_MS } from "./follower.ts";
+import { Follower, omitDatabases, omitNb, TIMEOUT_MS } from "./follower.ts";
 import { createHistory, listChanges, SETTLE_MS } from "./history-fixtures.ts";
 import { buildTenants, disablePort, dropTraffic } from "./two-tenants.ts";
 
@@ -79,6 +79,21 @@ test("an unreadable zone ends no incident, and is a cause with a time", () => {
     change(faulty);
   }
   expect(select()).toEqual(incidents);
+});
+
+test("a monitor that starts without IC-NB retires nothing, and sees a repair", () => {
+  const { history, change } = follow();
+  change(buildTenants(disablePort, dropTraffic(2)));
+  const follower = new Follower(omitDatabases(buildTenants(dropTraffic(2)), "icNb"));
+  const restarted = createHistory(history.list());
+  for (const pause of [TIMEOUT_MS, SETTLE_MS, SETTLE_MS])
+    listChanges(restarted, follower.advance(pause).report);
+  expect(
+    restarted
+      .list()
+      .incidents.map(({ tenants, reason }) => `${tenants} ${reason}`)
+      .sort(),
+  ).toEqual(["ts1 repaired", "ts1 repaired", "ts2 null"]);
 });
 
 test("a selection has the incidents of its tenants and zones, and those that all tenants share", () => {
