@@ -3,8 +3,9 @@
  * topology can be replaced at any time.
  */
 
-import type { ActivityEntry, Topology } from "#analysis/topology/model";
-import { EventLog } from "./components/event-log.ts";
+import type { Topology } from "#analysis/topology/model";
+import type { PageHistory } from "./components/incidents.ts";
+import { IncidentSection } from "./components/incidents.ts";
 import { renderLink } from "./components/link.ts";
 import { abbreviateNotice, PageNotice } from "./components/page-notice.ts";
 import { SearchBox } from "./components/search-box.ts";
@@ -26,6 +27,7 @@ import {
 import { recordScrollPositions, restoreScrollPosition } from "./scroll-memory.ts";
 import { h, icon, iconButton } from "./util/dom.ts";
 import { keepExpansions } from "./util/expansions.ts";
+import { readFocus, restoreFocus } from "./util/focus.ts";
 import { buildView } from "./views/registry.ts";
 import type { WebView } from "./views/view.ts";
 
@@ -33,7 +35,8 @@ export class WebApp {
   readonly #search: SearchBox;
   readonly #main = h("main", { id: "main" });
   readonly #notice = new PageNotice();
-  readonly #eventLog = new EventLog();
+  readonly #incidents = new IncidentSection();
+  #history: PageHistory = { list: "pending", isCurrent: false };
   readonly #saveButton = iconButton("save", "Save diagram as SVG", () => this.#saveDiagram());
   #topologyIndex: TopologyIndex | null = null;
   /** The most recent topology, as it was received, and the reason why its verdicts are withdrawn. */
@@ -81,6 +84,7 @@ export class WebApp {
     NARROW_SCREEN.addEventListener("change", () => this.#render());
     this.#watchWindowWidth();
     addEventListener("hashchange", () => {
+      this.#incidents.clearFilter();
       this.#render();
       restoreScrollPosition();
       this.#focusTitle({ preventScroll: true });
@@ -113,11 +117,16 @@ export class WebApp {
     this.#main.querySelector<HTMLElement>("h1")?.focus(options);
   }
 
-  /** Shows a topology, without its verdicts if they may no longer hold. An unchanged topology is not rendered again. */
-  show(topology: Topology, freshness: Freshness): void {
+  /** Shows a topology, without its verdicts if they may no longer hold. Unchanged data is not rendered again. */
+  show(topology: Topology, freshness: Freshness, list: PageHistory["list"]): void {
     const [before, withdrawal] = [this.#shown, getWithdrawalReason(freshness)];
     this.#notice.update(topology, freshness);
-    if (before?.topology === topology && before.withdrawal === withdrawal) return;
+    const hasNewList = list !== this.#history.list;
+    this.#history = { list, isCurrent: withdrawal === null };
+    if (before?.topology === topology && before.withdrawal === withdrawal) {
+      if (hasNewList) keepExpansions(this.#incidents.element, () => this.#showIncidents(this.#view));
+      return;
+    }
     this.#shown = { topology, withdrawal };
     this.#titlePrefix = abbreviateNotice(topology, freshness);
     const index = new TopologyIndex(withdrawal === null ? topology : withdrawVerdicts(topology, withdrawal));
@@ -138,11 +147,15 @@ export class WebApp {
     const view = buildView(index, this.#location);
     const sections = this.#buildSections(view);
     if (describeLayout(view) !== describeLayout(this.#view)) {
-      const top = scrollY;
+      const [top, focused] = [scrollY, readFocus(this.#incidents.element)];
       this.#render();
+      restoreFocus(this.#incidents.element, focused);
       scrollTo(0, top);
       return;
     }
+    // The diagram stays, unless it is replaced below.
+    this.#view = { ...view, diagram: this.#diagram };
+    this.#showIncidents(view);
     this.#setDocumentTitle(view);
     const { diagram } = view;
     this.#sections = this.#sections.map((old, i) => {
@@ -150,25 +163,22 @@ export class WebApp {
       if (section === undefined || section.markup === old.markup) return old;
       const isDiagram = section.element === diagram?.element;
       if (isDiagram) this.#diagram?.unmount();
-      const focused = old.element.contains(document.activeElement)
-        ? getFocusKey(document.activeElement)
-        : null;
+      const focused = readFocus(old.element);
       old.element.replaceWith(section.element);
       if (isDiagram) {
         diagram?.mount();
         this.#view = view;
       }
-      const next = [...section.element.querySelectorAll<HTMLElement>("*")].find(
-        (candidate) => getFocusKey(candidate) === focused,
-      );
-      next?.focus({ preventScroll: true });
+      restoreFocus(section.element, focused);
       return section;
     });
   }
 
-  /** Adds entries to the top of the event log. */
-  appendEvents(events: readonly ActivityEntry[]): void {
-    this.#eventLog.add(events);
+  #showIncidents(view: WebView | null): void {
+    if (this.#topologyIndex === null) return;
+    const focused = readFocus(this.#incidents.element);
+    this.#incidents.show(this.#topologyIndex, this.#history, view?.incidents);
+    restoreFocus(this.#incidents.element, focused);
   }
 
   get #diagram(): Diagram | null {
@@ -195,8 +205,8 @@ export class WebApp {
       h("div", {}, ...elements.splice(0, 2)),
       diagram && (elements.shift() ?? null),
     );
-    const events = this.#isLive && this.#location.view === "overview" ? [this.#eventLog.element] : [];
-    this.#main.replaceChildren(lead, ...events, h("div", { class: "details" }, ...elements));
+    this.#showIncidents(view);
+    this.#main.replaceChildren(lead, this.#incidents.element, h("div", { class: "details" }, ...elements));
     diagram?.mount();
   }
 
@@ -283,11 +293,6 @@ function renderFooter(): HTMLElement {
   const keys = [h("kbd", {}, "/"), " to search, ", h("kbd", {}, "Esc"), " to go up, arrow keys to move"];
   const findings = renderLink({ view: "findings", code: null }, "Findings");
   return h("footer", {}, findings, h("span", { class: "keys" }, ...keys));
-}
-
-/** Returns a key that identifies an element across re-renders. */
-function getFocusKey(element: Element | null): string {
-  return [element?.tagName, element?.getAttribute("href"), element?.textContent].join(" ");
 }
 
 function renderBreadcrumbs(target: ViewLocation, kind: string): HTMLElement {

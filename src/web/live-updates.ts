@@ -6,9 +6,10 @@
 
 import type { PatchOperation } from "#analysis/topology/json-patch";
 import { applyPatch } from "#analysis/topology/json-patch";
-import type { ActivityEntry, Confirmation, LivePage, Topology } from "#analysis/topology/model";
+import type { Confirmation, KeyedIncidents, LivePage, Topology } from "#analysis/topology/model";
 import type { WebApp } from "./app.ts";
 import { setCtlConnections } from "./components/command.ts";
+import type { PageHistory } from "./components/incidents.ts";
 import type { Freshness } from "./model/freshness.ts";
 import { readEvents } from "./model/monitor-api.ts";
 
@@ -20,10 +21,12 @@ const MAX_SILENCE_MS = 30_000;
 /** A tab pauses after it has been hidden for this long. After five minutes, browsers stop running its timers on time. */
 const MAX_HIDDEN_MS = 240_000;
 
-/** Passes the topology and its freshness to the page. */
+/** Passes the topology, the incidents and their freshness to the page. */
 export class LiveUpdates {
   readonly #app: WebApp;
   #topology: Topology;
+  #keyedIncidents: KeyedIncidents | null = null;
+  #incidents: PageHistory["list"] = "pending";
   #lastEventId: string;
   #freshness: Freshness;
   #request: { readonly controller: AbortController; readonly startedAt: number } | null = null;
@@ -68,22 +71,22 @@ export class LiveUpdates {
     this.#request = { controller, startedAt: performance.now() };
     // Only the last event of a response has an ID, so nothing is applied until that event arrives.
     const patches: (readonly PatchOperation[])[] = [];
-    const activity: ActivityEntry[] = [];
+    const incidentPatches: (readonly PatchOperation[])[] = [];
     const handlers = new Map<string, (data: string, id: string) => void>();
     // Event payloads are not validated, because they come from the server that rendered this page.
     const on = <T>(name: string, handler: (data: T, id: string) => void) =>
       handlers.set(name, (data, id) => handler(JSON.parse(data) as T, id));
     on<LivePage["connections"]>("connections", setCtlConnections);
     on<readonly PatchOperation[]>("topology", (patch) => patches.push(patch));
-    on<readonly ActivityEntry[]>("activity", (entries) => activity.push(...entries));
+    on<readonly PatchOperation[]>("incidents", (patch) => incidentPatches.push(patch));
     on<Confirmation>("current", ({ confirmedAt, isOutdated }, id) => {
       this.#endRequest();
       [this.#lastEventId, this.#respondedAt] = [id, new Date()];
       // The patch changes the topology in place, but the page renders only a new object.
       if (patches.length > 0)
         this.#topology = { ...(applyPatch(this.#topology, patches.flat()) as Topology) };
+      if (incidentPatches.length > 0) this.#patchIncidents(incidentPatches.flat());
       this.#show({ state: isOutdated ? "outdated" : "live", confirmedAt });
-      this.#app.appendEvents(activity);
     });
     // The server has restarted, possibly as another release, or no longer has the events that this page missed.
     on("stale", () => {
@@ -101,6 +104,11 @@ export class LiveUpdates {
     });
   }
 
+  #patchIncidents(patch: readonly PatchOperation[]): void {
+    this.#keyedIncidents = applyPatch(this.#keyedIncidents, patch) as KeyedIncidents;
+    this.#incidents = { ...this.#keyedIncidents, incidents: Object.values(this.#keyedIncidents.incidents) };
+  }
+
   #endRequest(pause = 0): void {
     this.#request?.controller.abort();
     this.#request = null;
@@ -114,6 +122,6 @@ export class LiveUpdates {
 
   #show(freshness: Freshness): void {
     this.#freshness = freshness;
-    this.#app.show(this.#topology, freshness);
+    this.#app.show(this.#topology, freshness, this.#incidents);
   }
 }

@@ -18,7 +18,8 @@ function start(): void {
   const app = new WebApp(document.body, live !== null);
   readEmbeddedTopology(document).then(
     (topology) => {
-      if (live === null) app.show(topology, { state: "exported", confirmedAt: topology.timestamp });
+      if (live === null)
+        app.show(topology, { state: "exported", confirmedAt: topology.timestamp }, "exported");
       else new LiveUpdates(app, topology, live).start();
     },
     (error: unknown) => {

@@ -167,15 +167,18 @@ function deriveTenantHealth(
   const listOutages = (state: HealthState) =>
     outages.filter(({ finding }) => getFindingState(finding) === state);
   const failedZones = listOutages("failed").flatMap(listFindingZones);
+  const toDoubt = (text: string, since: Health["since"]): Health => ({
+    ...toUnknownHealth(text),
+    ...(since !== undefined && { since }),
+  });
   const doubts = [
     ...zones
       .filter((zoneStatus) => isDoubtful(zoneStatus) || failedZones.includes(zoneStatus.zone))
       .filter(({ zone }) => used.includes(zone))
-      .map(
-        ({ zone, state }) =>
-          `zone ${zone} ${state === "failed" ? "has failed" : "could not be fully checked"}`,
+      .map(({ zone, state, since }) =>
+        toDoubt(`zone ${zone} ${state === "failed" ? "has failed" : "could not be fully checked"}`, since),
       ),
-    ...(isDoubtful(ic) ? ["the IC databases have an error or were not read"] : []),
+    ...(isDoubtful(ic) ? [toDoubt("the IC databases have an error or were not read", ic.since)] : []),
   ];
   const ownGaps = doubts.length > 0 ? [] : gaps;
   const own = findWorst([
@@ -188,7 +191,7 @@ function deriveTenantHealth(
   const inherited = findWorst([
     ...findings.filter(({ isTenantFault }) => !isTenantFault).map(({ finding }) => toHealth(finding)),
     ...listOutages("degraded").map(({ finding }) => toHealth(finding)),
-    ...doubts.map(toUnknownHealth),
+    ...doubts,
   ]);
   let health: Omit<TenantStatus, "kind" | "name"> = {
     state: "healthy",

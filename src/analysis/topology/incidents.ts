@@ -20,6 +20,8 @@ export interface Incident {
   readonly zones?: readonly string[];
   /** The names of the tenants that the finding concerns, as in `Topology.tenants`. */
   readonly tenants: readonly string[];
+  /** False if the fault counts against a zone or the IC databases, and can therefore concern every tenant. */
+  readonly isTenantFault?: boolean;
   /** When the monitor first saw the fault. */
   readonly start: string;
   /**
@@ -52,4 +54,28 @@ export interface IncidentList {
   readonly gaps: readonly MonitorGap[];
   /** Oldest first. */
   readonly incidents: readonly Incident[];
+}
+
+/** Checks whether an incident concerns any of some zones. An incident of the IC databases concerns all zones. */
+export function concernsZones({ zones = [] }: Incident, names: readonly string[]): boolean {
+  return zones.length === 0 || zones.some((zone) => names.includes(zone));
+}
+
+/**
+ * Checks whether an incident concerns any of some tenants or transits. An incident of a zone concerns all tenants.
+ *
+ * @param related further tenants that belong to `names`, although their own names do not show it
+ */
+export function concernsTenants(
+  { isTenantFault, tenants }: Incident,
+  names: readonly string[],
+  related: ReadonlySet<string> = new Set(),
+): boolean {
+  const overlaps = (tenant: string) => names.some((name) => isPartOf(tenant, name) || isPartOf(name, tenant));
+  return !isTenantFault || tenants.some((tenant) => related.has(tenant) || overlaps(tenant));
+}
+
+/** Checks whether `name` is a tenant or its shared transit, with whose name the tenant's own starts. */
+export function isPartOf(tenant: string, name: string): boolean {
+  return tenant === name || tenant.startsWith(`${name}/`);
 }

@@ -11,6 +11,7 @@ import type { TenantNetwork } from "../reachability/index.ts";
 import type { HealthState, StageResult, StatusReport } from "../status/health.ts";
 import type { NextStep } from "../status/next-steps.ts";
 import type { DeploymentVerdict } from "../status/verdict.ts";
+import type { Incident, IncidentList } from "./incidents.ts";
 
 /** The members that all elements of a `Topology` have. */
 export interface TopologyElement {
@@ -319,11 +320,9 @@ export interface VmPortMatches {
   readonly omitted: number;
 }
 
-/** An entry of the event log. */
-export interface ActivityEntry {
-  /** ISO 8601, UTC. */
-  readonly at: string;
-  readonly text: string;
+/** The document that the event `incidents` patches. With keys, a patch has only the incidents that changed. */
+export interface KeyedIncidents extends Omit<IncidentList, "incidents"> {
+  readonly incidents: Readonly<Record<string, Incident>>;
 }
 
 /** The monitor's statement that a client has its current topology. */

@@ -22,6 +22,7 @@ export function renderHtmlTable<T>(
   caption: string,
   rows: readonly T[],
   columns: readonly HtmlTableColumn<T>[],
+  initialRows = INITIAL_ROWS,
 ): HTMLElement {
   const body = h("tbody");
   const rest = h("button", { type: "button", class: "more" });
@@ -37,7 +38,7 @@ export function renderHtmlTable<T>(
   };
   rest.addEventListener("click", () => add(ROWS_PER_PAGE));
   // If only a few rows would be hidden, show all rows instead of a "Show more" button.
-  add(rows.length <= INITIAL_ROWS + 3 ? rows.length : INITIAL_ROWS);
+  add(rows.length <= initialRows + 3 ? rows.length : initialRows);
   const titles = columns.map(({ title, kind }) => h("th", { scope: "col", class: kind }, title));
   const content = h("table", {}, h("caption", {}, caption), h("thead", {}, h("tr", {}, ...titles)), body);
   const label = `${caption}: ${formatQuantity(rows.length, "row")}`;

@@ -63,6 +63,7 @@ export function buildOverview(index: TopologyIndex): WebView {
     ],
     summary: renderSummary(index, index.topology),
     diagram,
+    incidents: () => true,
     sections: [
       renderReachabilityMatrix(index.topology),
       zones.length === 0 ? null : renderComponentOverview(zones),

@@ -1,3 +1,4 @@
+import { concernsTenants } from "#analysis/topology/incidents";
 import type { TopologyTenant, TransitDatapath } from "#analysis/topology/model";
 import { renderFindings } from "../components/findings.ts";
 import { renderPortTable } from "../components/port-table.ts";
@@ -22,7 +23,12 @@ export function buildTransitDatapathView(
   // A new transit datapath has no state until the monitor has evaluated it.
   const tenant = index.findTenant(name, kind);
   const transit = index.findTransit(kind, tenant?.transit ?? name);
-  if (transit === undefined) return buildNotFoundView(index.topology, `transit ${kind} ${name}`);
+  // The incidents of a tenant that was removed, or cannot be read, are still known.
+  if (transit === undefined)
+    return {
+      ...buildNotFoundView(index.topology, `transit ${kind} ${name}`),
+      incidents: (incident) => concernsTenants(incident, [name]),
+    };
   const isWhole = transit.name === name;
   const ports = [
     ...(isWhole ? transit.ports.map((port) => ({ port, transit })) : []),
@@ -32,6 +38,7 @@ export function buildTransitDatapathView(
   const common = ports.every((attached) => attached.transit === transit) ? "transit" : null;
   const paths = selectTenantPaths(index.topology.destinations, [name]);
   const sharing = isWhole ? listSharingTenants(index, transit) : [];
+  const names = new Set([name, ...sharing.map((own) => own.name)]);
   const label = isWhole ? `Transit ${kind}` : "Tenant";
   // Split the ports between the left and right sides of the diagram. This halves the diagram's height and
   // shortens the edges.
@@ -57,10 +64,11 @@ export function buildTransitDatapathView(
       ]),
       ...describeVerdicts(countVerdicts(paths)),
       ...renderMutedCount(tenant ?? {}),
-      ...renderLeakWarning(index, [name, ...sharing.map((own) => own.name)]),
+      ...renderLeakWarning(index, [...names]),
     ],
     diagram:
       ports.length === 0 ? null : new GraphDiagram(index, sides, `${label} ${name} and its attached routers`),
+    incidents: (incident) => concernsTenants(incident, [name], names),
     sections: [
       renderTenantTable(index, "Tenants", sharing),
       renderTenantTable(index, "Traffic with other tenants", tenant?.partners ? [tenant] : []),

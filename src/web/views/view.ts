@@ -2,6 +2,7 @@
 
 import type { MutedCount, Topology, TopologyZone } from "#analysis/topology/model";
 import type { Diagram } from "../draw/diagram.ts";
+import type { IncidentFilter } from "../model/history-rows.ts";
 import { h } from "../util/dom.ts";
 import { formatQuantity } from "../util/format.ts";
 
@@ -16,6 +17,8 @@ export interface WebView {
   /** The causes and next steps, which precede the diagram. */
   readonly summary?: HTMLElement | null;
   readonly diagram: Diagram | null;
+  /** Selects the incidents that follow the diagram. Absent if the view has no such list. */
+  readonly incidents?: IncidentFilter;
   readonly sections: readonly (Node | null)[];
 }
 

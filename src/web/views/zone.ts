@@ -1,3 +1,4 @@
+import { concernsZones } from "#analysis/topology/incidents";
 import type { TopologyCause, TopologyZone } from "#analysis/topology/model";
 import { collectFaultFindings } from "#analysis/topology/model";
 import { renderFindings } from "../components/findings.ts";
@@ -8,6 +9,7 @@ import { renderIncomingRoutes, renderOutgoingRoutes } from "../components/route-
 import { renderSummary } from "../components/summary.ts";
 import { renderZoneChecks } from "../components/zone-checks.ts";
 import { GraphDiagram } from "../draw/diagram.ts";
+import type { IncidentFilter } from "../model/history-rows.ts";
 import type { AttachedPort, TopologyIndex } from "../model/topology-index.ts";
 import { formatQuantity } from "../util/format.ts";
 import type { WebView } from "./view.ts";
@@ -24,7 +26,9 @@ const MAX_DIAGRAM_PORTS = 6;
 
 export function buildZoneView(index: TopologyIndex, name: string): WebView {
   const zone = index.zones.get(name);
-  if (zone === undefined) return buildNotFoundView(index.topology, `zone ${name}`);
+  const incidents: IncidentFilter = (incident) => concernsZones(incident, [name]);
+  // The incidents of a zone that was removed, or cannot be read, are still known.
+  if (zone === undefined) return { ...buildNotFoundView(index.topology, `zone ${name}`), incidents };
   const { gateways, text } = zone;
   const ports = index.getPorts(name);
   const { state, summary } = summarizeZone(index, zone);
@@ -45,6 +49,7 @@ export function buildZoneView(index: TopologyIndex, name: string): WebView {
         : []),
     ],
     diagram: ports.length > MAX_DIAGRAM_PORTS ? null : createPortDiagram(index, ports, name),
+    incidents,
     sections: [
       renderZoneChecks(zone),
       renderComponentTable(zone),

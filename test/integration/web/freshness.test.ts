@@ -127,7 +127,7 @@ test("every view withdraws its verdict within 45 s after the monitor freezes, an
 
   process.kill(Number(monitor.pid), "SIGCONT");
   await page.locator("h1.failed").waitFor();
-  await page.locator(".event-log li", { hasText: "IC0655" }).waitFor();
+  await page.locator(".incidents tr", { hasText: "IC0412" }).waitFor();
   expect(await page.locator(".notice .alert").innerText()).toBe("");
   // The lost paths have rows in all zones, but only the faulty port is marked.
   const { transits } = await (await monitor.request("/api/v1/topology")).json();
@@ -259,6 +259,11 @@ test.each(["az2/nb", "ic-sb"])(
       await waitForStatus(0);
     });
     await live.locator(".notice .alert", { hasText: "incomplete" }).waitFor();
+    for (const view of ["#/switch/ts-t1", "#/"]) {
+      await live.evaluate((hash) => location.assign(hash), view);
+      await live.locator(".breadcrumbs", { hasText: view === "#/" ? "Interconnection" : "switch" }).waitFor();
+      await expectEventually(() => live.locator(".cause:not(:has(time))").allTextContents(), []);
+    }
     const vms = await (await monitor.request("/api/v1/vms?name=t1-az1")).json();
     expect(vms).toMatchObject({ vms: [{ name: "t1-az1-vm1" }] });
     for (const page of [live, (await exportPage()).page]) {

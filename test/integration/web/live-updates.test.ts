@@ -43,7 +43,8 @@ test("shows changes and errors in the browser without re-rendering unaffected vi
   page.on("console", (message) => complaints.push(message.text()));
   const titled = (text: string) => page.locator("h1", { hasText: text }).waitFor();
   const waitForFact = (text: string) => page.locator(".facts", { hasText: text }).waitFor();
-  const waitForEvent = (text: string) => page.locator(".event-log li", { hasText: text }).waitFor();
+  const waitForIncident = (state: string) =>
+    page.locator(`.incidents tr:has([data-state=${state}])`, { hasText: "IC0412" }).waitFor();
 
   await page.goto(getLink());
   await waitForFact("2 zones on 1 transit switch");
@@ -63,10 +64,10 @@ test("shows changes and errors in the browser without re-rendering unaffected vi
   expect(await page.locator("h1").getAttribute("data-seen")).toBe("");
   await page.goto(`${address}#/`);
   await sandbox.run("ovn-nbctl", ["lrp-set-enabled", "lr1-ts1", "disabled"], "az1");
-  await waitForEvent("error: IC0412 az1");
+  await waitForIncident("error");
   await page.getByRole("columnheader", { name: /^az1 failed/ }).waitFor();
   await sandbox.run("ovn-nbctl", ["lrp-set-enabled", "lr1-ts1", "enabled"], "az1");
-  await waitForEvent("no longer reported: IC0412 az1");
+  await waitForIncident("repaired");
 
   expect(await listAccessibilityViolations(page)).toEqual([]);
 
@@ -125,7 +126,7 @@ test("shows a gateway failover, a stopped ovn-northd, and an unknown status afte
   await page.locator("h1", { hasText: "Status unknown: not connected to the monitor" }).waitFor();
 });
 
-test("sends the topology with a new error before the line of the event log", async () => {
+test("sends the topology with a new error before its incident", async () => {
   const sandbox = await startTwoSyncedZones();
   const { monitor } = await startWebServer(sandbox);
   const { body } = await monitor.request("/api/v1/events");
@@ -133,9 +134,9 @@ test("sends the topology with a new error before the line of the event log", asy
   let received = "";
   for await (const text of body?.pipeThrough(new TextDecoderStream()) ?? []) {
     received += text;
-    if (received.includes("error: IC0412")) break;
+    if (/^event: incidents\n.*IC0412/m.test(received)) break;
   }
-  expect(received).toMatch(/"IC0412".*error: IC0412/s);
+  expect(received).toMatch(/event: topology\n.*"IC0412"[\s\S]*event: incidents\n.*"IC0412"/);
 });
 
 test("serves the JSON of `topology` without waiting for a probe or analyzing again", async () => {

@@ -36,7 +36,6 @@ export interface Occurrence extends FaultEvidence {
 
 /** An incident, with the data that a selection and a later monitor need. */
 export interface IncidentRecord extends Omit<Incident, "isUnverified"> {
-  /** False if the fault counts against a zone or the IC databases, and can therefore concern every tenant. */
   readonly isTenantFault: boolean;
   /** Absent once the fault has ended. A mute ends only the incident. */
   readonly occurrence?: Occurrence | undefined;
@@ -113,7 +112,7 @@ function copyNetwork({ zone, router, switch: name, prefix }: PathSet["sources"][
 }
 
 /** Omits the members that the API does not serve. */
-export function toIncident({ isTenantFault: _, occurrence, ...incident }: IncidentRecord): Incident {
+export function toIncident({ occurrence, ...incident }: IncidentRecord): Incident {
   const isUnverified = incident.end === null && occurrence?.lastSeenAt !== undefined;
   return isUnverified ? { ...incident, isUnverified } : incident;
 }

@@ -1,7 +1,8 @@
 /** Applies `--zone` and `--switch` to a history. */
 
 import { selectTransitStatuses } from "#analysis/status/selected-findings";
-import type { IncidentList } from "#analysis/topology/incidents";
+import type { Incident, IncidentList } from "#analysis/topology/incidents";
+import { concernsTenants, concernsZones, isPartOf } from "#analysis/topology/incidents";
 import { requireKnownNames } from "#core/util/known-names";
 import { ProblemError } from "#core/util/problem";
 import { selectDomains } from "#deployment/scope/select-domains";
@@ -27,13 +28,10 @@ export function selectIncidents(
     ]);
     requireKnownNames("zone", zones, known);
   }
-  const isInZones = ({ zones: own = [] }: IncidentRecord) =>
-    zones.length === 0 || own.length === 0 || own.some((zone) => zones.includes(zone));
+  const isInZones = (incident: Incident) => zones.length === 0 || concernsZones(incident, zones);
   const current = new Set(switches.flatMap((name) => listCurrentTenants(report, name, incidents)));
-  const isOfTenants = (incident: IncidentRecord) =>
-    switches.length === 0 ||
-    !incident.isTenantFault ||
-    incident.tenants.some((tenant) => current.has(tenant) || switches.some((name) => overlaps(tenant, name)));
+  const isOfTenants = (incident: Incident) =>
+    switches.length === 0 || concernsTenants(incident, switches, current);
   return { completeSince, gaps, incidents: incidents.filter(isInZones).filter(isOfTenants).map(toIncident) };
 }
 
@@ -51,13 +49,4 @@ function listCurrentTenants(
     if (error instanceof ProblemError && isRecorded) return [];
     throw error;
   }
-}
-
-function overlaps(left: string, right: string): boolean {
-  return isPartOf(left, right) || isPartOf(right, left);
-}
-
-/** The name of a tenant on a shared transit starts with the name of that transit. */
-function isPartOf(tenant: string, name: string): boolean {
-  return tenant === name || tenant.startsWith(`${name}/`);
 }

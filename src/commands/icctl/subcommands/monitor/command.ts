@@ -101,10 +101,7 @@ async function serve(
   );
   log(`metrics at http://${server.address}/metrics`);
   access.announce(server.address, log);
-  const logTransitions = createTransitionLog((line) => {
-    log(line);
-    webUi.addEvent(line);
-  });
+  const logTransitions = createTransitionLog(log);
   const onUpdate = (report: MonitorReport) => {
     logTransitions(report, recorder.update(report));
     webUi.update(report);

@@ -43,9 +43,10 @@ export class ResultsApi {
     this.#recorder = recorder;
   }
 
-  /** All incidents. The same object is returned until they change. */
-  get incidents(): IncidentList {
+  /** All incidents; null while the monitor is starting. The same object is returned until they change. */
+  get incidents(): IncidentList | null {
     const { history } = this.#recorder;
+    if (history.startedAt === null) return null;
     const { revision } = history;
     if (this.#listed?.history !== history || this.#listed.revision !== revision) {
       const list = selectIncidents(this.#monitor.report, history.list(), { zones: [], switches: [] });

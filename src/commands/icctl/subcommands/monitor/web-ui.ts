@@ -5,7 +5,7 @@ import type { CtlConnection } from "#analysis/fixes/fix-command";
 import type { MonitorReport } from "#analysis/monitoring/index";
 import { buildMonitorTopology } from "#analysis/monitoring/index";
 import type { Topology } from "#analysis/topology/index";
-import type { ActivityEntry, Confirmation } from "#analysis/topology/model";
+import type { Confirmation } from "#analysis/topology/model";
 import { getCtlTargets, listCtlConnections } from "#commands/icctl/databases/ctl-target";
 import { renderHtml } from "#commands/icctl/format/topology-html";
 import type { HealthMonitor } from "#commands/icctl/health/health-monitor";
@@ -53,8 +53,6 @@ export class WebUi {
   readonly #open = new Map<ServerResponse, NodeJS.Timeout>();
   /** The requests that wait for `update`, because the rows of a report are valid only during that call. */
   readonly #waiting = new Map<ServerResponse, HttpRequest>();
-  /** The lines of the event log that wait for their topology, so that a page never logs an error under "healthy". */
-  readonly #unsentActivity: ActivityEntry[] = [];
   #cached: CachedTopology | null = null;
   #lastBuild = { finishedAt: Number.NEGATIVE_INFINITY, duration: FIRST_BUILD_ESTIMATE_MS };
   #usedAt = 0;
@@ -90,11 +88,6 @@ export class WebUi {
     return null;
   }
 
-  /** Adds a line to the event log. `update` sends it. */
-  addEvent(text: string): void {
-    this.#unsentActivity.push({ at: new Date().toISOString(), text });
-  }
-
   /** Sends the changes to the subscribers, and responds to the waiting requests. */
   update(report: MonitorReport): void {
     clearTimeout(this.#retry);
@@ -106,8 +99,6 @@ export class WebUi {
       this.#cached = null;
       this.#history.clearTopology();
     }
-    if (this.#retry === undefined && this.#unsentActivity.length > 0)
-      this.#subscribers.broadcast(this.#history.addActivity(this.#unsentActivity.splice(0)));
   }
 
   close(): void {
@@ -139,6 +130,10 @@ export class WebUi {
         this.#retry = setTimeout(() => this.#monitor.requestUpdate(), RETRY_DELAY_MS);
         return;
       }
+      // The incidents wait for their topology, so that a page never lists a new one under "healthy".
+      const { incidents } = this.#results;
+      const event = incidents && this.#history.updateIncidents(incidents);
+      if (event !== null) this.#subscribers.broadcast(event);
       // Until the first analysis is complete, the topology itself reports that it is incomplete.
       const now = { monotonic: performance.now(), epoch: Date.now() };
       this.#confirmedAt = report.analyzedAt.epoch === 0 ? now : report.analyzedAt;

@@ -39,7 +39,7 @@ test("drops a client that stops reading, while other clients receive every event
   const data = "x".repeat(2 ** 19);
   let told = 0;
   while (!deaf.serverSide.destroyed && told < 200) {
-    clients.broadcast({ id: String(++told), name: "activity", data });
+    clients.broadcast({ id: String(++told), name: "incidents", data });
     await waitUntil(() => heard > told * data.length, "who reads has heard it");
   }
   expect(deaf.serverSide.destroyed).toBe(true);
