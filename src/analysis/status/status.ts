@@ -18,7 +18,7 @@ import {
   getDatabaseLiveness,
   listUnavailableDatabases,
 } from "#deployment/state/deployment-state";
-import { listSummarizedPaths, mergeBrokenPaths } from "../doctor/assessment/broken-paths.ts";
+import { mergeBrokenPaths } from "../doctor/assessment/broken-paths.ts";
 import { createFixCompleter } from "../doctor/assessment/loss-fixes.ts";
 import { describeIcOutage } from "../doctor/facts/zones/zone-liveness.ts";
 import type { BaselineOptions, DoctorFinding, DoctorReport } from "../doctor/index.ts";
@@ -33,6 +33,7 @@ import { assessCauses, findWorst, toUnknownHealth } from "./finding-health.ts";
 import type { DeploymentStatus, StatusReport, TenantStatus, ZoneStatus } from "./health.ts";
 import { getWorstState, isDoubtful, listUnavailableIc } from "./health.ts";
 import { checkSelectedTenants, selectTransitStatuses } from "./selected-findings.ts";
+import { listStoppedPaths } from "./stopped-paths.ts";
 import { deriveTenantStatuses } from "./tenant-states.ts";
 import { deriveZoneStatus, markIfAffected } from "./zone-states.ts";
 
@@ -169,24 +170,19 @@ export function deriveStatus(
   };
 }
 
-/**
- * Counts the paths that a finding reports as closed or removed as broken. Their verdict cannot show the outage if a
- * filter, a policy or an ACL stops them, or if they no longer exist.
- */
+/** Counts the paths of `listStoppedPaths` as broken. */
 function countLossesAsBroken(
   deployment: DeploymentState,
   verdicts: PathCounts,
   findings: readonly DoctorFinding[],
   tenants: readonly TenantStatus[],
 ): PathCounts {
-  const stopped = findings.filter(({ grade }) => grade === "closed" || grade === "removed");
   const names = new Set(tenants.map(({ name }) => name));
   const counts = { ...verdicts };
-  for (const set of new Set(stopped.flatMap(({ paths }) => listSummarizedPaths(paths)))) {
+  for (const set of listStoppedPaths(findings)) {
     // One finding can include the paths of tenants that are not selected.
     const isInScope = deployment.scope === null || set.transits.some((name) => names.has(name));
-    if (!isInScope || getTenantSelection(deployment)?.excludesPaths(set) || set.after === "partly-broken")
-      continue;
+    if (!isInScope || getTenantSelection(deployment)?.excludesPaths(set)) continue;
     // The monitor can have newer verdicts than losses.
     const count = Math.min(countPaths(set), set.after ? counts[set.after] : Number.POSITIVE_INFINITY);
     if (set.after) counts[set.after] -= count;

@@ -6,7 +6,7 @@ import { listZoneComponents } from "#deployment/liveness/zone-components";
 import { getTenantSelection } from "#deployment/scope/selected-tenants";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { findView, isLoaded, isPeer, iterateDumps } from "#deployment/state/deployment-state";
-import type { DoctorReport } from "../doctor/index.ts";
+import type { DoctorFinding, DoctorReport } from "../doctor/index.ts";
 import { groupByCause } from "../doctor/index.ts";
 import type { PathGroup } from "../paths/paths.ts";
 import { listTenantNetworks } from "../reachability/index.ts";
@@ -15,6 +15,7 @@ import { getShownState, HEALTH_STATES, listTenantFaults } from "../status/health
 import { listNextSteps } from "../status/next-steps.ts";
 import { listSelectedPaths, omitOtherTenants, selectTransitStatuses } from "../status/selected-findings.ts";
 import { deriveStatus, selectShownStatus } from "../status/status.ts";
+import { markStoppedPaths } from "../status/stopped-paths.ts";
 import { keepUnknownTenants } from "../status/tenant-states.ts";
 import { summarizeStatus } from "../status/verdict.ts";
 import { listCauses, listViolatedAssertions } from "./causes.ts";
@@ -30,6 +31,7 @@ import type {
   TransitRoute,
 } from "./model.ts";
 import { indexTransitStates } from "./model.ts";
+import { addMutedCounts } from "./muted-counts.ts";
 import { buildTransitRoutes } from "./routes.ts";
 import { addTenantLinks } from "./tenant-links.ts";
 import { buildTenants } from "./tenants.ts";
@@ -42,25 +44,29 @@ import { summarizeZone } from "./zone-summary.ts";
  * Builds the topology of a deployment. `report` must come from `runChecks` on the same deployment state.
  *
  * @param zones restricts the topology to the tenants that have a port in these zones
+ * @param muted the findings that mutes have removed from `report`
  */
 export function buildTopology(
   deployment: DeploymentState,
   report: DoctorReport,
   zones: readonly string[] = [],
+  muted: readonly DoctorFinding[] = [],
 ): Topology {
   const shown = getTenantSelection(deployment) === null ? report : omitOtherTenants(deployment, report);
-  return assembleTopology(deployment, shown, listSelectedPaths(deployment), zones);
+  return assembleTopology(deployment, shown, listSelectedPaths(deployment), zones, muted);
 }
 
-/** @internal Builds a topology from the results of an analysis. It decides no state, severity or path verdict. */
+/** @internal Builds a topology from the results of an analysis. Its states, severities and path verdicts are those of `status`. */
 export function assembleTopology(
   deployment: DeploymentState,
   wholeReport: DoctorReport,
   allPaths: readonly PathGroup[],
   selectedZones: readonly string[] = [],
+  muted: readonly DoctorFinding[] = [],
 ): Topology {
   const selected = selectZoneResults(deployment, wholeReport, allPaths, selectedZones);
-  const { report, paths, hasTenant, hasPort } = selected;
+  const { report, hasTenant, hasPort } = selected;
+  const paths = markStoppedPaths(selected.paths, report.findings);
   const status = deriveSelectedStatus(deployment, selected, wholeReport);
   const selection = describeSelection(deployment, selectedZones);
   const unchecked = new Set(
@@ -88,7 +94,7 @@ export function assembleTopology(
   const tenants = buildTenants(deployment, status, { transits, destinations }, findingIndex);
   const shown = selectShownStatus(deployment, status);
   const judged = { ...status, zones: shown.zones };
-  const causes = listCauses(judged, findings, paths);
+  const causes = listCauses(judged, findings, paths, muted);
   const zones = status.zones.map((zone) => ({
     ...buildZone(deployment, zone, findingIndex),
     ...summarizeZone(status, zone, transits, causes),
@@ -96,7 +102,7 @@ export function assembleTopology(
   const { routes, ruleChains } = buildTransitRoutes(deployment, allTransits, hasPort);
   const networks = listTenantNetworks(deployment).filter((network) => isShown(network.tenants));
   const timestamps = [...iterateDumps(deployment.dumps)].map(([, dump]) => dump.timestamp).sort();
-  return {
+  const topology: Topology = {
     state: shown.state,
     timestamp: timestamps.at(-1) ?? null,
     ...(selection && { selection }),
@@ -107,7 +113,12 @@ export function assembleTopology(
     ...(status.ic.impact && { impact: status.ic.impact }),
     nextSteps: listNextSteps(judged),
     ...arrangeTopology(zones, transits, indexTransitStates(tenants)),
-    tenants: addTenantLinks(deployment, tenants, allPaths, selectedZones),
+    tenants: addTenantLinks(
+      deployment,
+      tenants,
+      markStoppedPaths(allPaths, wholeReport.findings),
+      selectedZones,
+    ),
     ruleChains,
     routes: routes.toSorted(byPrefix),
     networks,
@@ -117,6 +128,7 @@ export function assembleTopology(
     findings,
     unavailable: status.unavailable,
   };
+  return addMutedCounts(deployment, topology, muted);
 }
 
 function deriveSelectedStatus(

@@ -1,11 +1,12 @@
+import { getFaultId } from "#core/model/diagnostics/faults";
 import { groupByKeys } from "#core/util/group-by";
 import { describeUnreachable } from "#deployment/state/database-dump";
 import type { DoctorFinding } from "../doctor/index.ts";
 import { getAssertionKind, getCheck, getFindingState } from "../doctor/index.ts";
 import { listFindingZones } from "../doctor/model/doctor-finding.ts";
 import { describeCause } from "../paths/descriptions.ts";
-import type { PathGroup } from "../paths/paths.ts";
-import { isBroken } from "../paths/paths.ts";
+import type { PathCause, PathGroup } from "../paths/paths.ts";
+import { isBroken, isFaultCause } from "../paths/paths.ts";
 import type { DeploymentStatus, Health } from "../status/health.ts";
 import { HEALTH_STATES, listTenantFaults, listUnavailableIc } from "../status/health.ts";
 import { listVerdictSubjects } from "../status/verdict.ts";
@@ -22,6 +23,7 @@ export function listCauses(
   status: DeploymentStatus,
   findings: readonly DoctorFinding[],
   paths: readonly PathGroup[],
+  muted: readonly DoctorFinding[],
 ): TopologyCause[] {
   const faults = findings.flatMap((finding, index): TopologyCause[] => {
     const { text, paths, since } = finding;
@@ -48,7 +50,7 @@ export function listCauses(
       affectedZones: [],
     }),
   );
-  const all = [...faults, ...gaps, ...listPathCauses([...faults, ...gaps], paths)];
+  const all = [...faults, ...gaps, ...listPathCauses([...faults, ...gaps], paths, findings, muted)];
   const sorted = HEALTH_STATES.flatMap((state) => all.filter((cause) => cause.state === state));
   // The text of a tenant is that of a single finding, which `groupByCause` may have combined with others.
   const findCause = ({ state, text, code }: Health) =>
@@ -74,11 +76,32 @@ export function describeCauseOnset(
 const breaksPaths = ({ affectedZones }: TopologyCause) => affectedZones.length > 0;
 
 /** Explains the broken and unknown paths if none of `causes` does. The verdict counts them although they change no state. */
-function listPathCauses(causes: readonly TopologyCause[], paths: readonly PathGroup[]): TopologyCause[] {
+function listPathCauses(
+  causes: readonly TopologyCause[],
+  paths: readonly PathGroup[],
+  findings: readonly DoctorFinding[],
+  muted: readonly DoctorFinding[],
+): TopologyCause[] {
+  const describeReporter = (
+    cause: PathCause,
+  ): Pick<TopologyCause, "since" | "predatesMonitor" | "isMuted"> => {
+    const ids = isFaultCause(cause) ? [getFaultId(cause), ...(cause.causedBy ?? [])] : [];
+    const reporter = [...findings, ...muted].find(({ faults }) => faults?.some((id) => ids.includes(id)));
+    return {
+      ...describeCauseOnset(reporter?.since),
+      ...(reporter && muted.includes(reporter) && { isMuted: true }),
+    };
+  };
   const explain = (state: Health["state"], isCounted: (group: PathGroup) => boolean) =>
     (paths.find((group) => isCounted(group) && group.causes.length > 0)?.causes ?? [])
       .slice(0, 1)
-      .map((cause) => ({ state, text: describeCause(cause), zones: [], affectedZones: [] }));
+      .map((cause) => ({
+        state,
+        text: describeCause(cause),
+        zones: [],
+        affectedZones: [],
+        ...describeReporter(cause),
+      }));
   return [
     ...(causes.some(breaksPaths) ? [] : explain("degraded", ({ verdict }) => isBroken(verdict))),
     ...(causes.some(({ state }) => state === "unknown")

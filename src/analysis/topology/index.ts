@@ -7,7 +7,6 @@ export type {
   TopologyPort,
   TransitDatapath,
 } from "./model.ts";
-export { addMutedCounts } from "./muted-counts.ts";
 export {
   describeActiveGateway,
   describeStandbyGateways,

@@ -231,6 +231,8 @@ export interface TopologyCause {
   readonly since?: string;
   /** Set if the cause already existed when `monitor` started, so that its start is not known. */
   readonly predatesMonitor?: true;
+  /** Set if the cause changes no state because its finding is muted. */
+  readonly isMuted?: true;
 }
 
 /** An assertion that the configuration violates. */
@@ -269,7 +271,7 @@ export interface Topology extends Pick<StatusReport, "state">, MutedCount {
   readonly ruleChains: readonly RuleChain[];
   /** The networks of all tenants, including those without paths. Default routes and aggregates are not networks. */
   readonly networks: readonly TenantNetwork[];
-  /** The result of `analyzeReachability`. */
+  /** The result of `analyzeReachability`, except that a lost path is broken as in `status`; see `listStoppedPaths`. */
   readonly destinations: readonly TopologyDestination[];
   /** The networks of the sources in `destinations`. Sources that have the same networks share one list. */
   readonly prefixLists: readonly (readonly string[])[];

@@ -99,6 +99,7 @@ function describeHistory(
 }
 
 function listColumns(index: TopologyIndex, isCurrent: boolean): HtmlTableColumn<HistoryRow>[] {
+  const listedCodes = new Set<string>(index.topology.findings.map(({ code }) => code));
   const ofIncident = (render: (incident: Incident) => Child) => (row: HistoryRow) =>
     isIncident(row) ? render(row) : null;
   const renderTenant = (name: string) =>
@@ -107,7 +108,7 @@ function listColumns(index: TopologyIndex, isCurrent: boolean): HtmlTableColumn<
     renderLinks(zone === null ? zones : [zone], (name) => renderLink({ view: "zone", zone: name }, name));
   return [
     { title: "State", cell: (row) => renderState(row, isCurrent) },
-    { title: "Finding", cell: renderFinding },
+    { title: "Finding", cell: (row) => renderFinding(row, listedCodes) },
     { title: "Zone", cell: ofIncident(renderZones) },
     { title: "Tenant", cell: ofIncident(({ tenants }) => renderLinks(tenants, renderTenant)) },
     { title: "Start", cell: (row) => renderBound(row.start, isIncident(row) ? row.startedAfter : undefined) },
@@ -129,11 +130,15 @@ function renderState(row: HistoryRow, isCurrent: boolean): HTMLElement {
   return h("span", { class: "state", "data-state": state }, icon(name), label);
 }
 
-function renderFinding(row: HistoryRow): Child[] {
+/** @param listedCodes the checks whose view has a finding. It omits the past ones, and the effects of another cause. */
+function renderFinding(row: HistoryRow, listedCodes: ReadonlySet<string>): Child[] {
   if (!isIncident(row)) return ["The monitor was stopped. Faults in this period may be missing."];
   const { code, text } = row.finding;
-  // The view of a check has only its current findings.
-  return [row.end === null ? renderLink({ view: "findings", code }, code) : code, " ", text];
+  return [
+    row.end === null && listedCodes.has(code) ? renderLink({ view: "findings", code }, code) : code,
+    " ",
+    text,
+  ];
 }
 
 function renderLinks(names: readonly string[], render: (name: string) => HTMLElement): HTMLElement | null {

@@ -66,8 +66,12 @@ function renderCause({ topology }: TopologyIndex, cause: TopologyCause): HTMLEle
   const finding = cause.finding === undefined ? undefined : topology.findings[cause.finding];
   const details = [
     ...zones.map((zone) => renderLink({ view: "zone", zone }, zone)),
-    // Only a path's verdict decides whether it is broken. The paths of a finding can also be blocked, or gone.
-    finding?.paths && renderLink({ view: "paths" }, formatQuantity(finding.paths.count, "affected path")),
+    finding?.paths &&
+      renderLink(
+        { view: "paths" },
+        formatQuantity(finding.paths.count, `${finding.grade === "narrowed" ? "affected" : "broken"} path`),
+      ),
+    cause.isMuted && "muted",
     since && h("span", {}, "since ", renderTime(since)),
     cause.predatesMonitor && h("span", {}, "since before the monitor started"),
     finding && renderLink({ view: "findings", code: finding.code }, finding.code),

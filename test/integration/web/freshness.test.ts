@@ -295,7 +295,7 @@ test("the headline of each zone names the zone with the fault, and the broken pa
   await causeFault();
   const { page, data } = await exportPage();
   expect(data + (await page.locator("main").innerText())).not.toMatch(/unix:|\.sock/);
-  await page.getByRole("link", { name: /affected paths$/ }).click();
+  await page.getByRole("link", { name: /broken paths$/ }).click();
   await expectEventually(() => page.locator('[data-title="Verdict"]').first().textContent(), "broken");
   for (const zone of ["az1", "az2"]) {
     await page.goto(new URL(`#/zone/${zone}`, page.url()).href);

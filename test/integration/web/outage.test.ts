@@ -174,7 +174,7 @@ test("a tenant's page has its own state, paths and routes, and blocked paths pre
     undo: [enable, "acl-del net-t30"],
   });
   const { page } = await openPage(sandbox, /^1 of 30 transit switches has failed: ts-t27/);
-  expect(await page.locator(".cause").textContent()).toContain("2 affected paths");
+  expect(await page.locator(".cause").textContent()).toContain("2 broken paths");
   const open = async (hash: string, title: string) => {
     await page.goto(new URL(hash, page.url()).href);
     await page.locator("h1", { hasText: title }).waitFor();

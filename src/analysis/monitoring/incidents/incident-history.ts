@@ -121,16 +121,21 @@ export class IncidentHistory {
 
   /** Sets `since` in the findings of the last report, and adds when its unreadable databases were lost. */
   addTimes(report: MonitorReport): MonitorReport {
-    const findings = report.health.findings.map((finding) => {
+    const addTime = (finding: DoctorFinding) => {
       const known = isFault(finding)
         ? this.#faults.get(finding.id)?.occurrence
         : this.#remarks.get(finding.id);
       return { ...finding, since: known?.since ?? null };
-    });
+    };
+    const { findings, mutedFindings } = report.health;
     const unread = this.#coverage.listUnread();
     return {
       ...report,
-      health: { ...report.health, findings },
+      health: {
+        ...report.health,
+        findings: findings.map(addTime),
+        mutedFindings: mutedFindings.map(addTime),
+      },
       unreadSince: new Map(unread.map(([zone, since]) => [zone, since === null ? null : toTime(since)])),
     };
   }

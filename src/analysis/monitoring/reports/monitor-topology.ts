@@ -1,21 +1,17 @@
 /** Presents the results of a `HealthMonitor` as a topology, without running a check or tracing a path. */
 import type { Topology } from "#analysis/topology/index";
-import { addMutedCounts, assembleTopology, describeCauseOnset } from "#analysis/topology/index";
+import { assembleTopology, describeCauseOnset } from "#analysis/topology/index";
 import type { TopologyCause } from "#analysis/topology/model";
 import { listComponentStates } from "./infrastructure.ts";
 import { buildMonitorDiagnosis } from "./monitor-diagnosis.ts";
 import type { MonitorReport } from "./monitor-report.ts";
 
-/** Builds a topology whose states, findings and path verdicts are those of the metrics. */
+/** Builds a topology whose states and findings are those of the metrics. */
 export function buildMonitorTopology(report: MonitorReport): Topology {
   const { deployment, health, unreadSince } = report;
   const { diagnosis } = buildMonitorDiagnosis(report);
   const groups = health.paths.flatMap((domain) => domain.groups);
-  const topology = addMutedCounts(
-    deployment,
-    assembleTopology(deployment, diagnosis, groups),
-    health.mutedFindings,
-  );
+  const topology = assembleTopology(deployment, diagnosis, groups, [], health.mutedFindings);
   const components = listComponentStates(deployment);
   const tenantZones = new Map(health.tenants.map(({ name, zones }) => [name, zones]));
   const addUnreadOnset = (cause: TopologyCause, zones: readonly string[]): TopologyCause => {

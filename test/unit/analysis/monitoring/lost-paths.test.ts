@@ -25,8 +25,14 @@ test("a policy that blocks a working path fails its tenant after the timeout, un
   const follower = new Follower().change(buildTenants()).advance(TIMEOUT_MS);
   expect(follower.change(buildTenants(dropTraffic(2))).advance(TIMEOUT_MS - 1).losses).toEqual([]);
   expect(follower.advance(1).losses).toEqual(["IC0655 az1"]);
-  const { verdict, causes, nextSteps } = buildMonitorTopology(follower.report);
+  const { verdict, causes, nextSteps, tenants, destinations } = buildMonitorTopology(follower.report);
   expect(verdict.text).toBe("1 of 2 transit switches has failed: ts2; 2 paths are broken");
+  // The tenant's page must not call the same paths blocked.
+  expect(tenants.map((tenant) => tenant.verdict.text)).toEqual(["ts1 is healthy", "ts2 has failed"]);
+  const verdicts = destinations.flatMap(({ sources }) =>
+    sources.map((own) => `${own.tenants} ${own.verdict}`),
+  );
+  expect(verdicts.sort()).toEqual(["ts1 reachable", "ts1 reachable", "ts2 broken", "ts2 broken"]);
   expect(causes).toMatchObject([{ text: expect.stringMatching(/^2 paths lost \(closed\): .*policy/) }]);
   expect(nextSteps[0]?.fix.at(-1)?.argv).toContain("mute");
   expect(listFaults(follower)).toEqual(["ts2 failed IC0655"]);
@@ -34,7 +40,10 @@ test("a policy that blocks a working path fails its tenant after the timeout, un
 });
 
 test("a path that was blocked at the start is not lost", () => {
-  expect(new Follower().change(buildTenants(dropTraffic(2))).advance(TIMEOUT_MS).losses).toEqual([]);
+  const follower = new Follower().change(buildTenants(dropTraffic(2))).advance(TIMEOUT_MS);
+  expect(follower.losses).toEqual([]);
+  const sources = buildMonitorTopology(follower.report).destinations.flatMap((own) => own.sources);
+  expect(new Set(sources.map(({ verdict }) => verdict))).toEqual(new Set(["reachable", "blocked"]));
 });
 
 test("a path that is narrowed is only a note, and is reported when it closes later", () => {

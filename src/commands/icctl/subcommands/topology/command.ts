@@ -1,6 +1,6 @@
 import { Command, Option } from "commander";
 import type { Topology } from "#analysis/topology/index";
-import { addMutedCounts, buildTopology } from "#analysis/topology/index";
+import { buildTopology } from "#analysis/topology/index";
 import type { DeploymentOptions } from "#commands/icctl/databases/read-deployment";
 import { addDeploymentOptions, readSelected } from "#commands/icctl/databases/read-deployment";
 import { addScopeOptions } from "#commands/icctl/databases/scope-options";
@@ -45,7 +45,7 @@ async function topology(options: TopologyOptions): Promise<number> {
   const deployment = await readSelected(options);
   requireKnownNames("zone", zone, deployment.zones.keys());
   const { diagnosis, mutedFindings } = diagnoseWithMutes(deployment, options.config);
-  const shown = addMutedCounts(deployment, buildTopology(deployment, diagnosis, zone), mutedFindings);
+  const shown = buildTopology(deployment, diagnosis, zone, mutedFindings);
   await PRINTERS[format](addOwners(deployment, shown), options);
   return reportUnreadableDatabases("topology", deployment.dumps, EXIT_STATUS.ok);
 }
