@@ -290,6 +290,45 @@ tests:
       - { series: 'ovn_ic_gateway_ping_state{gateway="g7", state="probing", instance="new-g7"}', values: "_x12 1x48" }
     promql_expr_test:
       - { expr: &any-tunnel-page 'count_over_time(ALERTS{alertstate="firing", alertname="OvnIcTunnelDown"}[10m])', eval_time: 9m, exp_samples: [] }
+  - name: with scrapes a minute apart, a dead watcher pages without a gap, and a restarted one does not page
+    interval: 1m
+    input_series:
+      - { series: 'ovn_ic_analysis_timestamp_seconds{instance="m1"}', values: "1+60x20" }
+      - { series: 'up{job="ovn-ic-monitor", instance="m1"}', values: "1x20" }
+      - { series: 'ovn_ic_tunnel_state{gateway="g1", remote_gateway="g3", state="down"}', values: "0 0 1x18" }
+      - { series: 'ovn_ic_tunnel_recorded{gateway="g1", remote_gateway="g3", state="dismissed", instance="m1"}', values: "1x20" }
+      - { series: 'up{job="ovn-ic-gateway-ping", instance="host-g3"}', values: "1x2 0x11 1x5" }
+      - { series: 'ovn_ic_gateway_ping_state{gateway="g3", state="probing", instance="host-g3"}', values: "1x2 stale _x11 1x5" }
+      - { series: 'ovn_ic_gateway_recorded{gateway="g3", instance="m1"}', values: "1x20" }
+      - { series: 'ovn_ic_tunnel_state{gateway="g1", remote_gateway="g5", state="down"}', values: "0 0 1x18" }
+      - { series: 'ovn_ic_tunnel_recorded{gateway="g1", remote_gateway="g5", state="dismissed", instance="m1"}', values: "1x20" }
+      - { series: 'up{job="ovn-ic-gateway-ping", instance="host-g5"}', values: "1x5 0 1x13" }
+      - { series: 'ovn_ic_gateway_ping_state{gateway="g5", state="probing", instance="host-g5"}', values: "1x5 stale 1x13" }
+      - { series: 'ovn_ic_gateway_recorded{gateway="g5", instance="m1"}', values: "1x20" }
+    promql_expr_test:
+      # Each of the 60 evaluations has a result. The range avoids their times, because Prometheus 3 excludes its start.
+      - expr: sum by (gateway) (count_over_time(instance:ovn_ic_watcher_down:group[10m] offset 5s))
+        eval_time: 14m30s
+        exp_samples: [{ labels: '{gateway="g3"}', value: 60 }]
+      - expr: count_over_time(instance:ovn_ic_monitor_current:group[10m] offset 5s)
+        eval_time: 14m30s
+        exp_samples: [{ labels: '{instance="m1"}', value: 60 }]
+      - expr: sum by (alertname, remote_gateway) (count_over_time(ALERTS{alertstate="firing", severity="critical"}[10m] offset 5s))
+        eval_time: 14m30s
+        exp_samples: [{ labels: '{alertname="OvnIcTunnelDown", remote_gateway="g3"}', value: 60 }]
+      - { expr: *firing, eval_time: 17m, exp_samples: [] }
+  - name: with scrapes a minute apart, a stale monitor pages and a dead one warns
+    interval: 1m
+    input_series:
+      - *ping
+      - { series: 'ovn_ic_analysis_timestamp_seconds{instance="m1"}', values: "1 61 121x8" }
+      - { series: 'up{job="ovn-ic-monitor", instance="m2"}', values: "1 0x9" }
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 4m50s
+        exp_samples:
+          - { labels: '{alertname="OvnIcMonitorDown", severity="critical"}', value: 1 }
+          - { labels: '{alertname="OvnIcMonitorImpaired", severity="warning", instance="m2"}', value: 1 }
   - name: the only watcher does not page before its first record is dismissed
     interval: 10s
     input_series:

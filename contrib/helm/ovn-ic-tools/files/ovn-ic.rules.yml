@@ -7,9 +7,19 @@ groups:
     interval: 2s
     rules:
       # Testing for a change, rather than the age, makes the result independent of the monitor's clock.
+      # If a minute has too few scrapes to show a change, compare with the scrape before it. The 10 s allow for a slow scrape.
       - record: instance:ovn_ic_monitor_current:group
         expr: >-
-          group by (instance) (ovn_ic_analysis_timestamp_seconds > 0 and changes(ovn_ic_analysis_timestamp_seconds[1m]) > 0)
+          group by (instance) (
+            ovn_ic_analysis_timestamp_seconds > 0
+            and (
+              changes(ovn_ic_analysis_timestamp_seconds[1m]) > 0
+              or (
+                ovn_ic_analysis_timestamp_seconds != ovn_ic_analysis_timestamp_seconds offset 70s
+                unless count_over_time(ovn_ic_analysis_timestamp_seconds[1m]) > 2
+              )
+            )
+          )
 
       # A database is unknown only if no monitor with current results can read it.
       - record: database:ovn_ic_database_unavailable:group
@@ -60,11 +70,15 @@ groups:
 
       # The gateways whose watcher cannot be scraped. `up` lacks the gateway's name, so the rule keeps it from the last
       # scrape, and then from its own result. The 30 s outlast a restart, and the removal of the record by a normal exit.
+      # If scrapes are further apart, two must fail in a row. The result then stays until a scrape succeeds.
       - record: instance:ovn_ic_watcher_down:group
         expr: >-
           group by (instance, gateway) (
             (last_over_time(ovn_ic_gateway_ping_state[5m]) or last_over_time(instance:ovn_ic_watcher_down:group[1h]))
-            and on (instance) max_over_time(up{job="ovn-ic-gateway-ping"}[30s]) == 0
+            and on (instance) (
+              (max_over_time(up{job="ovn-ic-gateway-ping"}[30s]) == 0 and up{job="ovn-ic-gateway-ping"} offset 31s == 0)
+              or (up{job="ovn-ic-gateway-ping"} == 0 and on (instance) instance:ovn_ic_watcher_down:group)
+            )
             unless on (gateway) ovn_ic_gateway_ping_state
           )
 
