@@ -164,7 +164,7 @@ function isSilentPeer({ activeController, controller, northd }: ZoneStatus["live
 }
 
 /** Returns a sentence with the number of assertions in each state, if there are any. */
-export function describeAssertionCounts(counts: AssertionCounts | undefined): string[] {
+export function describeAssertionCounts(counts: Partial<AssertionCounts> | undefined): string[] {
   const parts = ASSERTION_STATES.flatMap((state) =>
     counts?.[state]
       ? `${counts[state]} ${state === "undecided" ? "undecided without a peer's databases" : state}`
