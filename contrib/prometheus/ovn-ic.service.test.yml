@@ -492,6 +492,17 @@ tests:
             exp_annotations:
               summary: "the monitor on m1 is down, is overloaded or cannot read a database"
               runbook_url: docs/runbook.md#ovnicmonitorimpaired
+  - name: a database that is slow at the monitor's start does not page, and a frozen one pages after the timeout
+    interval: 10s
+    input_series:
+      - *m1
+      - *ping
+      - { series: 'ovn_ic_monitor_loading{instance="m1"}', values: "1x3 0x20" }
+      - { series: 'ovn_ic_database_state{az="az1", database="OVN_Northbound", state="unknown", instance="m1"}', values: "1x5 0x18" }
+      - { series: 'ovn_ic_database_state{az="az2", database="OVN_Northbound", state="unknown", instance="m1"}', values: "1x24" }
+    promql_expr_test:
+      - { expr: *firing, eval_time: 1m, exp_samples: [] }
+      - { expr: *firing, eval_time: 70s, exp_samples: [{ labels: '{alertname="OvnIcDatabaseUnreadable", severity="critical"}', value: 1 }] }
   - name: missing jobs are reported
     interval: 10s
     input_series:

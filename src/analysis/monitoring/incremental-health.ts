@@ -225,7 +225,10 @@ export class IncrementalHealth {
     this.#withLosses = losses && addLosses(merged)(losses);
     if (this.isStarting && this.isComplete) {
       this.#startDeadline ??= now + this.#timeout;
-      this.isStarting = this.expiresAt <= this.#startDeadline;
+      const deadline = this.#startDeadline;
+      this.isStarting =
+        this.#listShards().some(({ expiresAt }) => expiresAt <= deadline) ||
+        this.#memory.awaitsConfirmation(deadline, now, deployment);
     }
   }
 

@@ -1,18 +1,20 @@
 import type { ConnectionLimits, ConnectionPool } from "#core/connection/connection-pool";
 import { withPool } from "#core/connection/connection-pool";
 import type { DatabaseLiveness } from "#core/connection/database-liveness";
+import { assessDatabase } from "#core/connection/database-liveness";
 import type { ProbeLimits } from "#core/connection/database-servers";
 import type { DeploymentEndpoints, ZoneEndpoints } from "#core/connection/endpoints";
 import { LeaderError } from "#core/connection/leader-error";
 import { requireValidRemotes } from "#core/connection/remotes";
 import { getResponseTimeout } from "#core/connection/timeouts";
-import type { IcDatabaseName } from "#core/model/index";
+import type { DatabaseName, IcDatabaseName } from "#core/model/index";
 import { DATABASE_LABELS } from "#core/model/index";
 import { assessCronJob } from "#core/model/liveness/cron-job";
 import { is, requireArguments } from "#core/util/arguments";
 import { suggestCommand } from "#core/util/suggested-commands";
 import type { DeploymentLiveness, ZoneLiveness } from "../liveness/liveness.ts";
 import { excuseController } from "../liveness/liveness.ts";
+import type { DatabaseId } from "../state/database-id.ts";
 import { LeaderClient } from "./leader-client.ts";
 import type { ControllerDemands } from "./probe-controller.ts";
 import { probeController } from "./probe-controller.ts";
@@ -43,6 +45,8 @@ export interface LivenessOptions extends ConnectionLimits, ControllerDemands {
   readonly gateways?: readonly string[] | undefined;
   /** Whether `increment` also waits for the chassis that are not gateways. Default: false. */
   readonly awaitsHypervisors?: boolean | undefined;
+  /** @internal The databases that have not responded to the caller. The components that use them are `unknown`. */
+  readonly silentDatabases?: readonly DatabaseId[] | undefined;
   /** Ends the probe early. The remaining components are then `unknown`. */
   readonly signal?: AbortSignal | undefined;
 }
@@ -56,21 +60,20 @@ const LIVENESS_OPTIONS = is.object<LivenessOptions>({
   controllers: is.strings,
   gateways: is.strings,
   signal: is.signal,
+  silentDatabases: is.internal,
   awaitsBacklog: is.boolean,
   awaitsHypervisors: is.boolean,
   awaitedGateways: is.strings,
   allowsCronPeers: is.boolean,
 });
 
-function describeSkippedController(): Pick<ZoneLiveness, "activeController" | "controller"> {
-  return {
-    activeController: null,
-    controller: {
-      state: "unknown",
-      text: "was not tested",
-      hint: `run ${suggestCommand("status", "--probe")}`,
-    },
-  };
+const SILENCE = "has not responded yet";
+
+function describeSkippedController(
+  text: string,
+  hint: string,
+): Pick<ZoneLiveness, "activeController" | "controller"> {
+  return { activeController: null, controller: { state: "unknown", text, hint } };
 }
 
 /**
@@ -103,7 +106,14 @@ async function probeDeployment(
   const limits = { timeout: getResponseTimeout(options.timeout), signal, pool };
   const isSelected = (name: string | null) =>
     selected === undefined || selected.some((selectedName) => selectedName === name);
+  const findSilence = (name: DatabaseName, configIndex: number | null) =>
+    options.silentDatabases?.some(({ database, zone }) => database === name && zone === configIndex)
+      ? Promise.resolve(SILENCE)
+      : null;
   const openIc = <D extends IcDatabaseName>(database: D) => {
+    const silence = findSilence(database, null);
+    if (silence !== null)
+      return [new LeaderClient(database, targets[database], limits, silence), assessDatabase([])] as const;
     const servers = pool.getServers(database, targets[database]);
     const probed = probeDatabase(servers, limits);
     // Do not look for a leader if the probe finds the database unusable. A split database has several
@@ -119,7 +129,8 @@ async function probeDeployment(
   const request = requestIcCfg(icNb, icSb, increment && controllers?.length !== 0, limits);
 
   const identify = async ({ name: label, ...own }: ZoneEndpoints, configIndex: number | null) => {
-    const [nb, sb] = [new LeaderClient("nb", own.nb, limits), new LeaderClient("sb", own.sb, limits)];
+    const nb = new LeaderClient("nb", own.nb, limits, findSilence("nb", configIndex));
+    const sb = new LeaderClient("sb", own.sb, limits, findSilence("sb", configIndex));
     // Read the clock first, so that a slow reply does not make a cron job overdue.
     const now = Date.now();
     const rows = await readFromLeader(limits, () =>
@@ -133,24 +144,33 @@ async function probeDeployment(
     if (!isSelected(zone)) return [];
     // A queued connection must not use up the time that a component has to respond.
     await Promise.all([sb, icNb, icSb].map((leader) => leader.waitForCommands()));
-    const [controller, dataPlane] = await Promise.all([
+    // A controller stops responding while it waits for a database.
+    const silent = options.silentDatabases?.find((own) => own.zone === null || own.zone === configIndex);
+    const skipped =
       controllers?.includes(zone ?? "") === false
-        ? describeSkippedController()
-        : probeController(
-            {
-              ...options,
-              zone,
-              nb,
-              sb,
-              icNb,
-              icSb,
-              cronJob,
-              request,
-              increment,
-              isPeer: configIndex === null,
-            },
-            limits,
-          ),
+        ? describeSkippedController("was not tested", `run ${suggestCommand("status", "--probe")}`)
+        : silent &&
+          describeSkippedController(
+            `was not tested: ${DATABASE_LABELS[silent.database]} ${SILENCE}`,
+            "wait for the next probe",
+          );
+    const [controller, dataPlane] = await Promise.all([
+      skipped ??
+        probeController(
+          {
+            ...options,
+            zone,
+            nb,
+            sb,
+            icNb,
+            icSb,
+            cronJob,
+            request,
+            increment,
+            isPeer: configIndex === null,
+          },
+          limits,
+        ),
       probeDataPlane(nb, sb, increment, { ...limits, zone, gateways, awaitsHypervisors }),
     ]);
     return [{ zone, configIndex, ...controller, ...dataPlane }];

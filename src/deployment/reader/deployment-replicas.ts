@@ -107,15 +107,16 @@ export class DeploymentReplicas {
     }, describe);
   }
 
-  /** Probes the servers of all databases. `endpoints` must be those of the clients. */
+  /** Probes the servers of all databases that are not `skipped`. `endpoints` must be those of the clients. */
   async refreshProbes(
     endpoints: DeploymentEndpoints,
     pool: ConnectionPool,
     limits: ProbeLimits,
+    skipped: readonly DatabaseId[] = [],
   ): Promise<void> {
     await Promise.all(
       this.databases.map((replicated) => {
-        const endpoint = findEndpoint(endpoints, replicated);
+        const endpoint = skipped.includes(replicated) ? null : findEndpoint(endpoints, replicated);
         return endpoint && replicated.refreshProbe(pool.getServers(replicated.database, endpoint), limits);
       }),
     );

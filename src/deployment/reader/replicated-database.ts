@@ -293,6 +293,11 @@ export class ReplicatedDatabase implements DatabaseId {
     return this.#client?.session.connected === true;
   }
 
+  /** A counter that increases when data arrives on the current connection. */
+  get progress(): number {
+    return this.#client?.session.connection?.progress ?? 0;
+  }
+
   get isConfigured(): boolean {
     return this.#client !== null;
   }

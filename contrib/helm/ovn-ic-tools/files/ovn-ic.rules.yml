@@ -143,8 +143,11 @@ groups:
             {{- if $i }}, {{ end }}{{ $t.Labels.gateway }} to {{ $t.Labels.remote_gateway }} in {{ $t.Labels.remote_az }}{{ end }}
 
       # A monitor that loses its network cannot read any database, so all databases share one alert.
+      # A monitor that has just started publishes results before a slow database has responded.
       - alert: OvnIcDatabaseUnreadable
-        expr: count(database:ovn_ic_database_unavailable:group{state="unknown"})
+        expr: >-
+          count(database:ovn_ic_database_unavailable:group{state="unknown"})
+          and on () (instance:ovn_ic_monitor_current:group unless on (instance) ovn_ic_monitor_loading == 1)
         for: 30s
         keep_firing_for: 1m
         labels:

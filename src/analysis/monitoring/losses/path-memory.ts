@@ -121,6 +121,18 @@ export class PathMemory {
     ];
   }
 
+  /** Checks whether a loss is about to be confirmed by `deadline`. One that is unknown because its zone is unread does not count. */
+  awaitsConfirmation(deadline: number, now: number, { zones }: DeploymentState): boolean {
+    const isUnread = (name: string) => zones.get(name)?.kind === "unread";
+    return this.#tracked.some(
+      (loss) =>
+        isOpen(loss) &&
+        loss.startedAt + this.#timeout <= deadline &&
+        now < loss.startedAt + this.#timeout &&
+        !(loss.grade === "unknown" && listEndZones(loss).some(isUnread)),
+    );
+  }
+
   /** Adds the losses and the working paths of an earlier process. A loss is reported only if the paths still show it. */
   *restore(records: LossRecords | null, working: PathList | null, now: number): Steps<void> {
     // A recorded loss was confirmed, even if the system clock has been set back since then.

@@ -16,6 +16,8 @@ export interface MonitorReport {
    * the results can omit a fault that is older than the monitor.
    */
   readonly isStarting: boolean;
+  /** Whether a database has not sent its first contents, and may be merely slow. It ends with the monitor's timeout. */
+  readonly awaitsDatabase?: boolean;
   /**
    * The results include all changes up to this time, except for the deferred ones. In milliseconds on each clock; 0
    * before the first analysis.

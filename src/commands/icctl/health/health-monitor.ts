@@ -18,6 +18,7 @@ import { probeLiveness } from "#deployment/probes/probe-liveness";
 import { LiveDeployment, needInterconnection } from "#deployment/reader/index";
 import type { DatabaseId } from "#deployment/state/database-id";
 import type { DeploymentState } from "#deployment/state/deployment-state";
+import { InitialLoad } from "./initial-load.ts";
 import type { MemoryFiles, StoredMemory } from "./memory-files.ts";
 
 /** The settings of a `HealthMonitor`. Durations are in milliseconds. */
@@ -68,6 +69,7 @@ export class HealthMonitor {
   readonly #options: HealthMonitorOptions;
   readonly #pool: ConnectionPool;
   readonly #live: LiveDeployment;
+  readonly #initialLoad: InitialLoad;
   readonly #incremental: IncrementalHealth;
   readonly #workloadPause: WorkloadPause;
   readonly #roundPause = new RoundPause();
@@ -121,6 +123,7 @@ export class HealthMonitor {
         this.#wakeProbes();
       },
     });
+    this.#initialLoad = new InitialLoad(this.#live.replicas.databases, options.timeout);
     this.#report = this.#buildReport(this.#live.replicas.currentDeployment());
   }
 
@@ -169,8 +172,9 @@ export class HealthMonitor {
   async run(signal: AbortSignal, onUpdate: (report: MonitorReport) => void): Promise<void> {
     // A request to a frozen server ends only when its connection closes.
     onAbort(signal, () => void this.close());
-    await this.#waitForReplicas(signal);
-    await this.#probe(signal, true);
+    const silent = await this.#initialLoad.waitUntilSilent(signal);
+    // Each stage of a probe would wait for a frozen server, and no result exists before the first probe.
+    await this.#probe(signal, true, silent);
     await Promise.all([this.#runProbes(signal), this.#runEvaluations(signal, onUpdate)]);
     if (this.#options.memoryFiles)
       await waitAtMost(this.#options.memoryFiles.flush(), STATE_FILE_TIMEOUTS_MS.flush);
@@ -189,23 +193,12 @@ export class HealthMonitor {
       mutes: this.#mutes,
       isComplete,
       isStarting,
+      awaitsDatabase: this.#initialLoad.isRunning,
       analyzedAt: this.#analyzedAt,
       evaluations,
       retiredPaths,
       lossOutcomes,
     };
-  }
-
-  /** Avoids evaluating all domains again for each database that arrives. */
-  async #waitForReplicas(signal: AbortSignal): Promise<void> {
-    const deadline = performance.now() + this.#options.timeout;
-    const isLoading = () =>
-      this.#live.replicas.databases.some(
-        (database) =>
-          database.isConfigured && database.unavailableReason !== null && database.connectionError === null,
-      );
-    while (isLoading() && !signal.aborted && performance.now() < deadline)
-      await interruptibleSleep(BATCH_WINDOW_MS, signal);
   }
 
   async #runProbes(signal: AbortSignal): Promise<void> {
@@ -223,7 +216,11 @@ export class HealthMonitor {
     }
   }
 
-  async #probe(signal: AbortSignal, includesServers: boolean): Promise<void> {
+  async #probe(
+    signal: AbortSignal,
+    includesServers: boolean,
+    silentDatabases: readonly DatabaseId[] = [],
+  ): Promise<void> {
     if (signal.aborted) return;
     const [replicas, { timeout }, hasStateChange] = [
       this.#live.replicas,
@@ -232,16 +229,26 @@ export class HealthMonitor {
     ];
     this.#hasStateChange = false;
     this.#probingSince = performance.now();
-    const liveness = await probeLiveness(this.#endpoints, { pool: this.#pool, timeout, signal });
+    const liveness = await probeLiveness(this.#endpoints, {
+      pool: this.#pool,
+      timeout,
+      signal,
+      silentDatabases,
+    });
     if (signal.aborted) return;
     const [before, now] = [replicas.liveness, liveness].map((probed) =>
       JSON.stringify([probed?.icNb, probed?.icSb]),
     );
     if (includesServers || hasStateChange || before !== now)
-      await replicas.refreshProbes(this.#endpoints, this.#pool, {
-        timeout: getResponseTimeout(timeout),
-        signal,
-      });
+      await replicas.refreshProbes(
+        this.#endpoints,
+        this.#pool,
+        {
+          timeout: getResponseTimeout(timeout),
+          signal,
+        },
+        silentDatabases,
+      );
     this.#isCleanupDue ||= includesServers;
     this.#setLiveness(liveness, this.#probingSince - getResponseTimeout(timeout));
     this.#mutes = this.#options.readMutes();

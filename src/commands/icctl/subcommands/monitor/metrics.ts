@@ -40,6 +40,8 @@ export const MONITOR_METRICS = {
     "Time since the last recorded successful run of sync from cron at the latest probe, by az. Absent if it is unknown.",
   ovn_ic_database_state:
     "1 for the current state of each database (az, database): working, not-working (no quorum, or split) or unknown.",
+  ovn_ic_monitor_loading:
+    "1 while a database has neither sent its first contents nor refused the connection, for at most --timeout after the start.",
   ovn_ic_database_members: "Number of configured servers, by az, database and state.",
   ovn_ic_database_tolerated_failures:
     "Number of further members that a working cluster can lose, by az and database.",
@@ -167,6 +169,7 @@ function registerInfrastructureMetrics(series: MonitorSeries, read: () => Monito
   series.gauge("ovn_ic_database_state", ["az", "database", "state"], () =>
     listDatabases().flatMap((database) => countByState(database.labels, LIVENESS_STATES, [database])),
   );
+  series.gauge("ovn_ic_monitor_loading", [], () => [[{}, read().awaitsDatabase ? 1 : 0]]);
   series.gauge("ovn_ic_database_members", ["az", "database", "state"], () =>
     listDatabases().flatMap(({ labels, members }) => countByState(labels, MEMBER_STATES, members)),
   );

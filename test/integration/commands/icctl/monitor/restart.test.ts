@@ -39,7 +39,8 @@ async function createService() {
     env,
     directory,
     file: join(directory, `127.0.0.1:${port}.${identity.trim()}.losses`),
-    start: () => startMonitor(env, `--metrics-listen=${port}`, "--interval=0.5", "--timeout=5"),
+    start: (...args: string[]) =>
+      startMonitor(env, `--metrics-listen=${port}`, "--interval=0.5", "--timeout=5", ...args),
   };
 }
 
@@ -138,6 +139,41 @@ test("a monitor that is killed while it writes its history loses no earlier inci
   const text = await askHistory(third, "--switch=deleted");
   expect([text.status, text.stdout.match(/ retired /g)?.length]).toEqual([0, 2000]);
 });
+
+test.each(["az1/nb", "ic-nb"])(
+  "with %s frozen at the start, the rest is shown, and a stored loss continues",
+  async (name) => {
+    const { start } = await createService();
+    const first = await start();
+    await dropTraffic(1);
+    await expectFaults(first, getFault(1));
+    await first.stop();
+
+    const pid = (await getSandbox()).processes.get(name)?.pid;
+    if (pid == null) throw new Error(`${name} is not running`);
+    process.kill(pid, "SIGSTOP");
+    onTestFinished(() => void process.kill(pid, "SIGCONT"));
+    // With this timeout, a monitor that waits for the database does not become ready during the test.
+    const second = await start("--timeout=1800");
+    const states = Object.keys(await second.read("ovn_ic_database_state"));
+    expect(states.filter((state) => !state.endsWith(" working"))).toEqual([
+      name === "ic-nb" ? "OVN_IC_Northbound unknown" : "az1 OVN_Northbound unknown",
+    ]);
+    expect(await second.read("ovn_ic_zone_state")).toEqual({
+      "az1 unknown": 1,
+      [`az2 ${name === "ic-nb" ? "unknown" : "healthy"}`]: 1,
+    });
+    expect(await second.read("ovn_ic_monitor_loading")).toEqual({ "": 1 });
+    expect((await second.request("/api/v1/status")).status).toBe(200);
+    await second.stop();
+
+    const third = await start("--timeout=1800");
+    process.kill(pid, "SIGCONT");
+    await expectEventually(() => third.read("ovn_ic_monitor_loading"), {});
+    await expectEventually(() => third.read("ovn_ic_transits"), { failed: 1, healthy: 2 });
+    await expectFaults(third, getFault(1));
+  },
+);
 
 test("the loss of a detached router survives a restart and a rename, which loses no other path", async () => {
   const { start, env, file } = await createService();
