@@ -11,7 +11,7 @@ import { checkSelectedTenants } from "./selected-findings.ts";
 import { deriveStatus, selectShownStatus } from "./status.ts";
 
 /** The result of `diagnoseDeployment`. */
-export interface DeploymentDiagnosis extends DoctorReport, Pick<StatusReport, "state"> {
+export interface DeploymentDiagnosis extends DoctorReport, Pick<StatusReport, "state" | "hasFailingPaths"> {
   /** The highest severity of the findings; null if there are none. */
   readonly severity: Severity | null;
   /** The databases that could not be read. */
@@ -21,10 +21,17 @@ export interface DeploymentDiagnosis extends DoctorReport, Pick<StatusReport, "s
 /** @internal Completes a report for output. Its findings must already be muted and selected. */
 export function toDiagnosis(
   report: DoctorReport,
-  { state, paths, unavailable }: StatusReport,
+  { state, paths, hasFailingPaths, unavailable }: StatusReport,
 ): DeploymentDiagnosis {
   const highest = SEVERITIES.findLast((level) => report.findings.some(({ severity }) => severity === level));
-  return { state, severity: highest ?? null, ...report, paths, unavailable };
+  return {
+    state,
+    severity: highest ?? null,
+    ...report,
+    paths,
+    ...(hasFailingPaths && { hasFailingPaths }),
+    unavailable,
+  };
 }
 
 /**

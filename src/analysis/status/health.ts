@@ -120,6 +120,11 @@ export interface DeploymentStatus {
   readonly hasLocalPaths?: true;
   /** How many of the broken paths only wait for the next run of `sync` from cron. Absent if none does. */
   readonly waitingPaths?: number;
+  /**
+   * Set if a path of the selection is broken, which gives `status` and `doctor` exit status 2. Unless its finding is an
+   * error, a path does not count if it was removed, only waits for cron, or is within a zone. A muted path never counts.
+   */
+  readonly hasFailingPaths?: true;
   /** The paths that deliver less than in the baseline. Absent without a baseline; null if no path could be evaluated. */
   readonly losses?: LossCounts | null;
   /** Absent if there are no assertions. */

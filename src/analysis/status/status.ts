@@ -29,6 +29,7 @@ import type { LossCounts, PathCounts } from "../paths/summary.ts";
 import { listObservedTunnels } from "../trace/index.ts";
 import type { AttributedFinding } from "./attribution.ts";
 import { attributeFindings } from "./attribution.ts";
+import { noteFailingPaths } from "./failing-paths.ts";
 import { assessCauses, findWorst, toUnknownHealth } from "./finding-health.ts";
 import type { DeploymentStatus, StatusReport, TenantStatus, ZoneStatus } from "./health.ts";
 import { getWorstState, isDoubtful, listUnavailableIc } from "./health.ts";
@@ -84,16 +85,10 @@ export function selectShownStatus(
  */
 export function deriveStatus(
   deployment: DeploymentState,
-  {
-    findings,
-    skipped,
-    paths,
-    hasLocalPaths,
-    losses,
-    assertions,
-  }: Pick<DoctorReport, "findings" | "skipped" | "paths" | "hasLocalPaths" | "losses" | "assertions">,
+  report: Pick<DoctorReport, "findings" | "skipped" | "paths" | "hasLocalPaths" | "losses" | "assertions">,
   unscoped = deployment,
 ): DeploymentStatus {
+  const { findings, skipped, paths, hasLocalPaths, losses, assertions } = report;
   const { icNb, icSb } = deployment.ic;
   // Complete the fixes before the findings are divided, because a loss and its port can have different owners.
   const faults = findings
@@ -164,6 +159,7 @@ export function deriveStatus(
     paths: pathCounts,
     ...(hasLocalPaths && { hasLocalPaths }),
     ...(waitingPaths > 0 && { waitingPaths }),
+    ...noteFailingPaths(report),
     ...(losses !== undefined && { losses }),
     ...(assertions && { assertions }),
     unavailable,

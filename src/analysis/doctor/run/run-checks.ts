@@ -33,6 +33,7 @@ import { omitIgnoredOptions } from "#deployment/state/ignored-options";
 import { referToLostSite } from "../assessment/lost-site.ts";
 import { assessPaths } from "../assessment/path-assessment.ts";
 import { referToPeer } from "../assessment/peer-contact.ts";
+import { noteRemovedPaths } from "../assessment/removed-paths.ts";
 import { assessFinding, findAwaitedCronJob } from "../assessment/severity.ts";
 import type { BaselineComparison } from "../baseline/comparison.ts";
 import { compareWithBaseline } from "../baseline/comparison.ts";
@@ -259,6 +260,7 @@ export function* inspectInSteps(
       paths: canCount ? countByVerdict(groups) : null,
       ...(canCount && noteLocalPaths(groups)),
       ...(baseline && { losses: comparison ? countSelectedLosses(deployment, comparison) : null }),
+      ...noteRemovedPaths(comparison?.losses ?? []),
       ...(assertions.length > 0 && { assertions: countAssertions(assertions) }),
     };
     const waiting = detections.filter((detection) => detection.pending.length > 0);

@@ -1,5 +1,6 @@
 /** Presents the results of a `HealthMonitor` like those of a direct read, without running a check or tracing a path. */
 
+import { noteRemovedPaths } from "#analysis/doctor/assessment/removed-paths";
 import { describeIcOutage } from "#analysis/doctor/facts/zones/zone-liveness";
 import type { MutedDiagnosis, SkippedChecks } from "#analysis/doctor/index";
 import { applyMutes, DOCTOR_CHECKS } from "#analysis/doctor/index";
@@ -84,6 +85,7 @@ export function buildMonitorDiagnosis(
     ...noteLocalPaths(groups),
     ...(icImpact && { icImpact }),
     ...(lost.length > 0 && { losses: countByGrade(lost) }),
+    ...noteRemovedPaths(lost),
     ...(assertions.length > 0 && { assertions: countAssertions(assertions) }),
   };
   return { deployment, ...applyMutes(report, mutes, new Date()) };

@@ -5,6 +5,7 @@ import type { DoctorReport, MutedDiagnosis, MuteState } from "#analysis/doctor/i
 import { getFindingState, groupByCause } from "#analysis/doctor/index";
 import type { DeploymentDiagnosis } from "#analysis/status/diagnose-deployment";
 import { toDiagnosis } from "#analysis/status/diagnose-deployment";
+import { noteFailingPaths } from "#analysis/status/failing-paths";
 import type { StatusReport } from "#analysis/status/health";
 import { deriveStatus, selectShownStatus } from "#analysis/status/status";
 import { keepUnknownTenants } from "#analysis/status/tenant-states";
@@ -59,10 +60,10 @@ function selectZones(
     .filter((zone) => deployment.zones.get(zone)?.kind === "ignored")
     .map((zone) => ({ zone, reason: "the zone was not read", failed: true, checks: report.checks }));
   const skipped = [...report.skipped.filter(({ zone }) => isShown(zone)), ...ignored];
-  return {
-    report: { ...report, findings, skipped },
-    status: selectShownStatus(deployment, { ...all, transits, detachedRouters }, names),
-  };
+  const selected = { ...report, findings, skipped };
+  const { hasFailingPaths: _, ...shared } = all;
+  const status = { ...shared, transits, detachedRouters, ...noteFailingPaths(selected, names) };
+  return { report: selected, status: selectShownStatus(deployment, status, names) };
 }
 
 /**

@@ -49,6 +49,7 @@ export interface StatusJudgement {
 /** The result of one run of `status`. */
 interface StatusRun {
   readonly state: HealthState;
+  /** The status that the severities alone give. A broken path must not hide that an error is missing. */
   readonly exitStatus: number;
   /** Whether the counts of a baseline include a path. */
   readonly countsLoss: boolean;

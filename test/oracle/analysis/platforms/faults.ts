@@ -11,6 +11,8 @@ export interface LayoutFault {
   readonly severity: "warning" | "error";
   /** Whether the warning leaves the zone healthy, because it affects no path between zones. */
   readonly isAdvice?: true;
+  /** Whether the warning breaks paths, which gives exit status 2. */
+  readonly breaksPaths?: true;
   /** The zone for which the finding is reported. The default is az1. */
   readonly reportedZone?: string;
   /** A pattern for the first suggested command. */
@@ -107,6 +109,7 @@ export const LAYOUT_FAULTS: readonly LayoutFault[] = [
     check: "route-overridden",
     // The policies name only the existing pods, so the other addresses of the network still work.
     severity: "warning",
+    breaksPaths: true,
     inject: (deployment, { id, router }) => deployment.run(id, [`lr-policy-del ${router} 29500`]),
   },
   {

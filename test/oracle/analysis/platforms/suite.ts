@@ -212,6 +212,7 @@ export function defineLayoutTests(release: OvnRelease, runsAll: boolean): void {
           check,
           severity,
           isAdvice,
+          breaksPaths,
           reportedZone: zone = "az1",
           fix,
           inject,
@@ -232,7 +233,7 @@ export function defineLayoutTests(release: OvnRelease, runsAll: boolean): void {
           expect(parseJsonOutput(status.stdout), status.stdout).toMatchObject({
             zones: expect.arrayContaining([expect.objectContaining({ zone, ...health })]),
           });
-          const exitStatus = severity === "error" ? 2 : 0;
+          const exitStatus = severity === "error" || breaksPaths ? 2 : 0;
           expect([doctor.status, status.status]).toEqual([exitStatus, exitStatus]);
         });
       }

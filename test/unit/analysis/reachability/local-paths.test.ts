@@ -4,6 +4,7 @@ import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { isLocalPath } from "#analysis/paths/paths";
 import { deliversAny } from "#analysis/paths/total-loss";
 import { analyzeReachability, compareReachability, predictReachability } from "#analysis/reachability/index";
+import { computeStatus } from "#analysis/status/status";
 import { CREATOR_KEY, SHARED_TRANSIT_KEY } from "#core/schema/keys/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { planChange } from "#operations/pipeline/index";
@@ -320,8 +321,10 @@ test("differing gateways are one warning, and an error on the path to a hub's se
   const fixture = placeSecondPort("gw3", "gw3");
   const state = await converge(fixture);
   expect(listFindings(state)).toEqual(["IC0428 warning r1-2-ts1"]);
-  makeService(fixture);
-  expect(listFindings(await converge(fixture))).toEqual(["IC0428 error r1-1-ts1"]);
+  expect(computeStatus(state).hasFailingPaths).toBeUndefined();
+  const withService = await converge(makeService(fixture));
+  expect(listFindings(withService)).toEqual(["IC0428 error r1-1-ts1"]);
+  expect(computeStatus(withService).hasFailingPaths).toBe(true);
 });
 
 test.each([

@@ -1,8 +1,9 @@
 import { Command, Option } from "commander";
 import type { UpgradePlan } from "#analysis/compatibility/upgrade-plan";
 import { planUpgrade } from "#analysis/compatibility/upgrade-plan";
-import type { DoctorCheck, DoctorReport } from "#analysis/doctor/index";
+import type { DoctorCheck } from "#analysis/doctor/index";
 import { DOCTOR_CHECKS } from "#analysis/doctor/index";
+import type { DeploymentDiagnosis } from "#analysis/status/diagnose-deployment";
 import type { WriteOptions } from "#commands/icctl/change/options";
 import { addDryRunOptions, addPlanOptions } from "#commands/icctl/change/options";
 import { addScopeOptions, toDomainSelector } from "#commands/icctl/databases/scope-options";
@@ -15,6 +16,8 @@ import { getMuteFilePath, readMutes } from "#commands/icctl/files/mute-file";
 import type { ComparisonOptions } from "#commands/icctl/health/baseline";
 import { baselineOption } from "#commands/icctl/health/baseline";
 import { readAndDiagnose } from "#commands/icctl/health/diagnose";
+import type { HealthOutcome } from "#commands/icctl/health/exit-status";
+import { decideHealthExitStatus, explainExitStatus } from "#commands/icctl/health/exit-status";
 import type { MonitorSourceOptions } from "#commands/icctl/health/monitor-options";
 import { addSourceOptions, asksMonitor } from "#commands/icctl/health/monitor-options";
 import { formatRemoteCheck } from "#commands/icctl/health/remote-check";
@@ -24,7 +27,6 @@ import { CommandError } from "#commands/shared/index";
 import { zoneOption } from "#commands/shared/names";
 import type { FailOnSeverity } from "#commands/shared/output";
 import {
-  decideExitStatus,
   EXIT_STATUS,
   failOnOption,
   print,
@@ -112,6 +114,7 @@ async function doctor(options: Options): Promise<number> {
   const { deployment, diagnosis, mutes } = diagnosed;
   const { status, doctor: report } = buildDoctorResults(diagnosed, options.zone ?? [], options.verbose);
   const upgrade = options.upgradeTo === undefined ? undefined : planUpgrade(deployment, options.upgradeTo);
+  const outcome = toOutcome(report, upgrade);
   if (options.json === true)
     printJson("doctor", { ...report, upgrade, ...(fixed && { change: fixed.change }) });
   else {
@@ -132,6 +135,7 @@ async function doctor(options: Options): Promise<number> {
           isSaved: options.from !== undefined,
           remoteCheck,
           ctlTargets,
+          exitNotes: explainExitStatus(outcome, options.failOn),
         },
         palette,
       ),
@@ -141,7 +145,7 @@ async function doctor(options: Options): Promise<number> {
   const checksStatus = reportUnreadableZones(
     "doctor",
     selectZoneDumps(deployment.dumps, options.zone),
-    exitStatus(report, options.failOn, upgrade),
+    upgrade?.verdict === "unsafe" ? EXIT_STATUS.findings : decideHealthExitStatus(outcome, options.failOn),
   );
   return fixed?.exitStatus || checksStatus;
 }
@@ -151,10 +155,12 @@ async function printMonitorFindings(options: Options): Promise<number> {
   const { status, doctor: report, monitor } = await askMonitor("doctor", options);
   const format = { status, mutes: report.mutes ?? [], verbose: options.verbose, selection: options, monitor };
   const ctlTargets = getMonitorCtlTargets(options);
+  const outcome = toOutcome(report);
+  const exitNotes = explainExitStatus(outcome, options.failOn);
   const palette = await selectPalette(process.stdout, process.env);
   if (options.json === true) printJson("doctor", { ...report, monitor });
-  else printVerdict(formatDiagnosis(report, { ...format, ctlTargets }, palette));
-  return exitStatus(report, options.failOn);
+  else printVerdict(formatDiagnosis(report, { ...format, ctlTargets, exitNotes }, palette));
+  return decideHealthExitStatus(outcome, options.failOn);
 }
 
 /** Returns the help page of a check. The build embeds the pages. */
@@ -180,13 +186,13 @@ async function fix(options: Options): Promise<FixResult> {
   return runFixes({ ...selectChecks(options), domains: toDomainSelector(options) }, options);
 }
 
-function exitStatus(
-  { findings, skipped }: DoctorReport,
-  failOn: FailOnSeverity,
+function toOutcome(
+  { findings, skipped, hasFailingPaths }: DeploymentDiagnosis,
   upgrade?: UpgradePlan,
-): number {
-  if (upgrade?.verdict === "unsafe") return EXIT_STATUS.findings;
-  const severities = findings.map(({ severity }) => severity);
-  const isIncomplete = upgrade?.verdict === "unknown" || skipped.some(({ failed }) => failed);
-  return decideExitStatus(severities, isIncomplete, failOn);
+): HealthOutcome {
+  return {
+    severities: findings.map(({ severity }) => severity),
+    hasFailingPaths: hasFailingPaths === true,
+    isIncomplete: upgrade?.verdict === "unknown" || skipped.some(({ failed }) => failed),
+  };
 }

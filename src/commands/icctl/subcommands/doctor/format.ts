@@ -73,6 +73,8 @@ interface FormatOptions {
   readonly ctlTargets?: CtlTargets | undefined;
   /** Set if the results come from a monitor. */
   readonly monitor?: MonitorTimes | undefined;
+  /** The result of `explainExitStatus`. Default: none. */
+  readonly exitNotes?: readonly string[];
 }
 
 /** The amount of detail in a report. */
@@ -154,6 +156,7 @@ function formatWithLayout(
         ...describeLossCounts(diagnosis.losses),
         ...describeEvidence(diagnosis, options),
         ...describeMonitorTimes(options.monitor),
+        ...(options.exitNotes ?? []),
       ]),
       ...remoteCheck,
       formatNextStep(diagnosis, remoteCheck.length > 0 ? "Then" : "Next", palette),

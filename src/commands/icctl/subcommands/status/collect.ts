@@ -9,13 +9,13 @@ import { countRemainingRows } from "#commands/icctl/databases/unreadable-zones";
 import { getMuteFilePath, readMutes } from "#commands/icctl/files/mute-file";
 import type { ComparisonOptions } from "#commands/icctl/health/baseline";
 import { readAndDiagnose } from "#commands/icctl/health/diagnose";
+import { decideHealthExitStatus, explainExitStatus } from "#commands/icctl/health/exit-status";
 import type { MonitorSourceOptions } from "#commands/icctl/health/monitor-options";
 import { formatRemoteCheck } from "#commands/icctl/health/remote-check";
 import type { StatusResults } from "#commands/icctl/health/results";
 import { buildStatusResults } from "#commands/icctl/health/results";
 import { selectPalette } from "#commands/shared/colors";
 import type { FailOnSeverity } from "#commands/shared/output";
-import { decideExitStatus } from "#commands/shared/output";
 import type { DeploymentDumps, DeploymentState } from "#deployment/state/deployment-state";
 import { formatStatus } from "./format.ts";
 
@@ -65,10 +65,11 @@ export async function presentStatus(
   const { isIncomplete, muted, otherWarnings, otherZonesAtFault } = findings;
   const severities = [...findings.severities];
   if (!isIncomplete && summarizeStatus(status).state === "unknown") severities.push("warning");
+  const outcome = { severities, isIncomplete, hasFailingPaths: status.hasFailingPaths === true };
   const palette = await selectPalette(process.stdout, process.env);
   return {
     shown: { ...status, ...(monitor && { monitor }) },
-    exitStatus: decideExitStatus(severities, isIncomplete, options.failOn),
+    exitStatus: decideHealthExitStatus(outcome, options.failOn),
     text: formatStatus(
       status,
       {
@@ -85,6 +86,7 @@ export async function presentStatus(
         muted,
         otherWarnings,
         otherZonesAtFault,
+        exitNotes: explainExitStatus(outcome, options.failOn),
       },
       palette,
     ),

@@ -78,6 +78,8 @@ interface FormatOptions {
   readonly otherWarnings?: number;
   /** The zones that are not shown, but whose faults break paths of the zones that are. Default: none. */
   readonly otherZonesAtFault?: readonly string[];
+  /** The result of `explainExitStatus`. Default: none. */
+  readonly exitNotes?: readonly string[];
 }
 
 /**
@@ -154,6 +156,7 @@ function formatWithLimit(
       : [`Other findings: ${formatCountedNoun(otherWarnings, "warning")}; see ${doctor}.`]),
     ...(muted === 0 ? [] : [`${formatCountedNoun(muted, "finding")} muted; see ${doctor}.`]),
     ...describeMonitorTimes(options.monitor),
+    ...(options.exitNotes ?? []),
   ];
   if (notes.length > 0) parts.push(notes.map((note) => `${palette.wrap(note)}\n`).join(""));
   const next = [...(options.remoteCheck ?? []), ...suggestCommands(status, options, maxItems, palette)];

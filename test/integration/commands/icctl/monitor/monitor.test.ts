@@ -109,6 +109,14 @@ test("a policy that diverts half of a network degrades its tenant, and its paths
   await expectMetric(monitor, "tenant_fault", {
     "transit-switch ts-t5 degraded tenant IC0650 broken-path": 1,
   });
+  for (const [status, ...words] of [
+    [2, "status"],
+    [2, "doctor", "--switch=ts-t5"],
+    [0, "status", "--switch=ts-t4"],
+  ] as const)
+    expect(
+      await runProgram([...OVN_ICCTL_COMMAND, ...words, `--from=http://${monitor.address}`]),
+    ).toMatchObject({ status });
   expect(await monitor.stop()).toBe(0);
   expect(monitor.readLog()).toMatch(/: warning: IC0650 az1: /);
 });
