@@ -7,7 +7,7 @@ import { HEARTBEAT_FORMAT, INCIDENT_FORMAT } from "./incident-file-format.ts";
 import type { StateFile, StateFormat } from "./state-file.ts";
 
 /** The pause between two heartbeats. With the pause between two reports, it limits the error of a gap after a crash. */
-const HEARTBEAT_MS = 10_000;
+const HEARTBEAT_MS = 30_000;
 /** The pause after a write is a multiple of its duration, within these limits, so that a storm of changes stays cheap. */
 const WRITE_PAUSE = { factor: 20, minMs: 500, maxMs: 10_000 } as const;
 /** How long the start waits for the files, and how long the stop waits for the last write. */
