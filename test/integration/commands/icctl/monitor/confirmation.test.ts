@@ -1,6 +1,7 @@
 // Tests the event with which the monitor confirms that the topology of a page is current.
 import { expect, onTestFinished, test, vi } from "vitest";
 import { HealthMonitor } from "#commands/icctl/health/health-monitor";
+import { IncidentRecorder } from "#commands/icctl/health/incident-recorder";
 import { ResultsApi } from "#commands/icctl/subcommands/monitor/results-api";
 import { WebUi } from "#commands/icctl/subcommands/monitor/web-ui";
 import { resolveDeploymentEndpoints } from "#commands/shared/databases/endpoints";
@@ -29,7 +30,7 @@ test("a monitor whose analysis has stalled confirms the old time, and marks the 
   const endpoints = resolveDeploymentEndpoints({}, (await getSandbox()).env);
   const options = { timeout: WAIT_TIMEOUT_MS, interval: INTERVAL_MS, readMutes: () => [] };
   const monitor = new HealthMonitor(endpoints, options);
-  const webUi = new WebUi(monitor, new ResultsApi(monitor));
+  const webUi = new WebUi(monitor, new ResultsApi(monitor, new IncidentRecorder(monitor.historyTiming)));
   const server = await listenHttp("127.0.0.1:0", {}, { fallback: (...args) => webUi.handleRequest(...args) });
   const stop = new AbortController();
   const running = monitor.run(stop.signal, (report) => webUi.update(report));

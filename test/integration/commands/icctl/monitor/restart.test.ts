@@ -131,7 +131,9 @@ test("a monitor that is killed while it writes its history loses no earlier inci
   const history = await readHistory(third);
   expect(history.incidents.slice(0, earlier.length)).toEqual(earlier);
   expect(history.completeSince).toBe(completeSince);
-  expect(history.gaps.filter(({ start, end }) => start <= killedAt && killedAt <= end)).toHaveLength(1);
+  expect(
+    history.gaps.filter(({ start, end }) => start <= String(killedAt) && String(killedAt) <= end),
+  ).toHaveLength(1);
   expect(isWriting()).toBe(false);
   expect((await fetch(`http://${third.address}/api/v1/incidents`)).status).toBe(401);
   const { stdout } = await askHistory(third, "--json", "--switch=ts-t2");
