@@ -6,9 +6,14 @@ import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { omitInconsistentZones } from "#analysis/doctor/run/inconsistent-zones";
 import { IncrementalHealth } from "#analysis/monitoring/incremental-health";
 import type { LossGrade, PathNetwork, PathSet, ReachabilityChange } from "#analysis/paths/paths";
-import { LOSS_GRADES } from "#analysis/paths/paths";
+import { isBroken, LOSS_GRADES } from "#analysis/paths/paths";
 import { countByGrade } from "#analysis/paths/summary";
-import { compareReachability } from "#analysis/reachability/index";
+import {
+  analyzeReachability,
+  compareReachability,
+  gradeListedPaths,
+  listWorkingPaths,
+} from "#analysis/reachability/index";
 import { traceFamily } from "#analysis/trace/index";
 import { runSteps } from "#core/util/steps";
 import { restrictToDomains, selectCompared } from "#deployment/scope/select-domains";
@@ -51,6 +56,25 @@ export function listLossDisagreements(before: DeploymentState, after: Deployment
       ? []
       : [`the monitor counts ${monitor.retiredPaths} retired paths instead of ${counts.retired}`]),
     ...seen.flatMap((change) => listWorkingTraces(after, change)),
+  ];
+}
+
+/**
+ * Returns a line for each path that only the list of working paths shows as closed, and for each closed path that the
+ * list misses. A broken path has its own finding, and a path that no longer exists is retired.
+ */
+export function listClosureDisagreements(before: DeploymentState, after: DeploymentState): string[] {
+  const current = omitInconsistentZones(after);
+  const selectClosed = (sets: readonly (PathSet & { grade?: string })[]) =>
+    sets.flatMap((set): GradedPaths | [] => (set.grade === "closed" ? { ...set, grade: "closed" } : []));
+  const diff = compareReachability(before, current);
+  const silent = diff.filter((change) => change.after !== null && !isBroken(change.after));
+  const listed = selectClosed(
+    runSteps(gradeListedPaths(current, listWorkingPaths(analyzeReachability(before).groups))),
+  );
+  return [
+    ...listMissing("the list", selectClosed(silent), listed),
+    ...listMissing("snapshot diff", listed, selectClosed(diff)),
   ];
 }
 

@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { analyzeReachability } from "#analysis/reachability/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
-import { listLossDisagreements } from "#test/harness/analysis/loss-agreement";
+import { listClosureDisagreements, listLossDisagreements } from "#test/harness/analysis/loss-agreement";
 import { sampleCases } from "#test/harness/combinations";
 import { CASES } from "./doctor/cases/all.ts";
 import { addVms } from "./trace/fixtures.ts";
@@ -34,6 +34,8 @@ test.each(sampleCases(CASES))(
     // Some cases add the VMs themselves. In IC0210, SB must have no datapath of the zone's own switches.
     const isComplete = plain.has("az1.nb", "Logical_Switch_Port", "vm1") || code === "IC0210";
     const { dumps } = isComplete ? plain : applyTo(buildFixture());
-    expect(listLossDisagreements(healthy, new DeploymentState(dumps))).toEqual([]);
+    const changed = new DeploymentState(dumps);
+    expect(listLossDisagreements(healthy, changed)).toEqual([]);
+    expect(listClosureDisagreements(healthy, changed)).toEqual([]);
   },
 );

@@ -154,8 +154,7 @@ function gradeTraced<T extends ListedPaths>(
   const added = group.causes.filter((cause) => !partial?.causes.includes(getCauseKey(cause)));
   const causes = [recorded, added].find(({ length }) => length > 0) ?? group.causes;
   const grade = selectGrade({
-    // The list does not show whether the ports shared a gateway only during a failover. IC0428 reports these paths.
-    isEndRetired: paths.hasDrainedEnd || (!lost && causes.every(({ cause }) => cause === "gateways-differ")),
+    isEndRetired: paths.hasDrainedEnd || (recorded.length === 0 && mayBeRetired(causes)),
     isConnectionRemoved: lost?.grade === "removed",
     isUnknown: causes.some(({ verdict }) => verdict === "unknown"),
     losesProtocol: losesProtocol || lost?.grade !== "narrowed",
@@ -166,6 +165,17 @@ function gradeTraced<T extends ListedPaths>(
   return forbidden
     .divide(paths)
     .map(({ match, ...part }) => ({ ...paths, ...part, causes, grade: match ? "isolated" : grade }));
+}
+
+/**
+ * Checks for the causes that only the earlier rows can distinguish from a retirement. The switch of an end may have
+ * been deleted, or two ports may have shared a gateway only during a failover.
+ */
+function mayBeRetired(causes: readonly PathCause[]): boolean {
+  return (
+    causes.some(({ cause, verdict }) => cause === "no-switch-port" && verdict === "not-connected") ||
+    causes.every(({ cause }) => cause === "gateways-differ")
+  );
 }
 
 function listProtocols(group: PathGroup): readonly TransportProtocol[] {

@@ -6,7 +6,7 @@ import { DeploymentState } from "#deployment/state/deployment-state";
 import { addPolicy, addRoutedNetworks } from "../reachability/fixtures.ts";
 import { createDeploymentWithVms } from "../trace/fixtures.ts";
 import { DAY_MS, Follower, omitNb, TIMEOUT_MS } from "./follower.ts";
-import { buildTenants, detach, drain, dropTraffic, followLoss, listFaults } from "./two-tenants.ts";
+import { buildTenants, detach, drain, dropTraffic, followLoss, forbid, listFaults } from "./two-tenants.ts";
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ["performance", "Date"] }));
 afterEach(() => void vi.useRealTimers());
@@ -58,6 +58,7 @@ test("removed paths do not expire while they cut off a zone", async () => {
 test.each([
   ["a repair", [], undefined],
   ["a drain", [dropTraffic(2), drain], "retired"],
+  ["an assertion", [dropTraffic(2), forbid()], "retired"],
   ["a detachment", [detach(2)], "lost"],
 ])("the outcome of a loss shows %s, also if the monitor is stopped", async (_, changes, outcome) => {
   const follower = followLoss(dropTraffic(2));

@@ -39,6 +39,20 @@ export const detach =
       .set("az1.nb", "Logical_Router", router, { ports: [`${router}-ls1`] });
   };
 
+/** Adds `unreachable` assertions for both directions of tenant 2. */
+export const forbid =
+  (members: object = {}): FixtureMutation =>
+  (fixture) => {
+    const [from, to] = ([1, 2] as const).map((n) => `az${n}/${getTenantNames(2, n).router}`);
+    const assertions = [
+      { from, to, expect: "unreachable", ...members },
+      { from: to, to: from, expect: "unreachable", ...members },
+    ];
+    return fixture.set("ic.nb", "Transit_Switch", "ts2", {
+      external_ids: { "ovn-ic-assertions-red": JSON.stringify(assertions) },
+    });
+  };
+
 export const drain = setZoneOptions(1, { "ovn-ic-drained": "true", "ic-route-adv": "false" });
 export const renameNb: FixtureMutation = (fixture) =>
   fixture.set("az1.nb", "NB_Global", "az1", { name: "paris" });

@@ -11,9 +11,18 @@ import { StateFile } from "#commands/icctl/health/state-file";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import { createTempDirectory } from "#test/harness/programs/ic-daemon";
-import { buildTenantFixture, getTenantNames } from "../doctor/tenant-fixture.ts";
+import { buildTenantFixture } from "../doctor/tenant-fixture.ts";
 import { DAY_MS, Follower, omitDatabases, omitNb, TIMEOUT_MS } from "./follower.ts";
-import { buildTenants, detach, drain, dropTraffic, listFaults, renameNb, renameRow } from "./two-tenants.ts";
+import {
+  buildTenants,
+  detach,
+  drain,
+  dropTraffic,
+  forbid,
+  listFaults,
+  renameNb,
+  renameRow,
+} from "./two-tenants.ts";
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ["performance", "Date"] }));
 afterEach(() => {
@@ -23,18 +32,6 @@ afterEach(() => {
 
 const FAULT = ["ts2 failed IC0655"];
 const restartWith = (state: DeploymentState) => new Follower(buildTenants()).restart(state);
-const forbid =
-  (members: object = {}): FixtureMutation =>
-  (fixture) => {
-    const [from, to] = ([1, 2] as const).map((n) => `az${n}/${getTenantNames(2, n).router}`);
-    const assertions = [
-      { from, to, expect: "unreachable", ...members },
-      { from: to, to: from, expect: "unreachable", ...members },
-    ];
-    return fixture.set("ic.nb", "Transit_Switch", "ts2", {
-      external_ids: { "ovn-ic-assertions-red": JSON.stringify(assertions) },
-    });
-  };
 
 test("a loss is confirmed before the start ends, has no undo, survives a restart, and ends with its repair", async () => {
   const lost = buildTenants(dropTraffic(2));
