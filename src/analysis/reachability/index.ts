@@ -40,12 +40,12 @@ export { listTenantNetworks } from "./tenant-networks.ts";
 // The comparison with an earlier state.
 
 export { findInterface } from "./ends/network-lookup.ts";
+export type { ListedPaths } from "./listed-paths.ts";
+export { gradeListedPaths, listWorkingPaths } from "./listed-paths.ts";
 export type { UsedAttachment } from "./losses/attachments.ts";
 export { findDeletedTransit, findPort, listMissingPorts, listUsedAttachments } from "./losses/attachments.ts";
 export type { ComparedStates } from "./losses/compared-states.ts";
 export { withMemoizationInBoth } from "./losses/compared-states.ts";
-export type { ListedPaths } from "./losses/listed-paths.ts";
-export { gradeListedPaths, listWorkingPaths } from "./losses/listed-paths.ts";
 export { compareReachability, compareReachabilityInSteps } from "./reachability.ts";
 
 // The effects of a planned change or of a failover.

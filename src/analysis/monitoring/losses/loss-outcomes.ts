@@ -3,18 +3,9 @@
 import { listSummarizedPaths } from "#analysis/doctor/assessment/broken-paths";
 import { PathDivider } from "#analysis/paths/path-divider";
 import type { PathSet } from "#analysis/paths/paths";
-import type { HealthSummary } from "../shards/health-summary.ts";
+import type { HealthSummary, LossOutcome } from "../shards/health-summary.ts";
 import type { TrackedLoss } from "./tracked-loss.ts";
 import { isOpen } from "./tracked-loss.ts";
-
-/**
- * The state of a finding's paths, if they do not work again.
- *
- * - `lost`: they are still lost or unknown. Another finding may report them now.
- * - `retired`: they are gone, have a drained end, or are forbidden by an assertion.
- * - `expired`: they are still lost, but the loss fails nothing and has lasted for 24 hours.
- */
-export type LossOutcome = "lost" | "retired" | "expired";
 
 const MAX_OUTCOMES = 20_000;
 /** Each edit of a filter can give the finding of a loss another identity. */

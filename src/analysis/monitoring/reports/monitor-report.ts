@@ -1,7 +1,6 @@
 import type { Mute } from "#analysis/doctor/index";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import type { LossOutcome } from "../losses/loss-outcomes.ts";
-import type { HealthSummary } from "../shards/health-summary.ts";
+import type { HealthSummary, LossOutcome } from "../shards/health-summary.ts";
 
 /** The latest results of a `HealthMonitor`. */
 export interface MonitorReport {

@@ -41,6 +41,15 @@ export interface LostPaths extends PathLoss {
   readonly since: string;
 }
 
+/**
+ * The state of the paths of a loss finding, if they do not work again.
+ *
+ * - `lost`: they are still lost or unknown. Another finding may report them now.
+ * - `retired`: they are gone, have a drained end, or are forbidden by an assertion.
+ * - `expired`: they are still lost, but the loss fails nothing and has lasted for 24 hours.
+ */
+export type LossOutcome = "lost" | "retired" | "expired";
+
 /** The health of some or all routing domains. It does not refer to the rows from which it was computed. */
 export interface HealthSummary {
   readonly zones: readonly Pick<ZoneStatus, "zone" | "state" | "code" | "isAffected" | "isConfined">[];

@@ -20,14 +20,14 @@ import type { Steps } from "#core/util/steps";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { listUnavailableDatabases, withMemoizationInSteps } from "#deployment/state/deployment-state";
 import { omitIgnoredOptions } from "#deployment/state/ignored-options";
-import type { EndGroup } from "../ends/end-groups.ts";
-import { listEndGroups } from "../ends/end-groups.ts";
-import { isSource } from "../ends/networks.ts";
-import { getDomainGroups, hasPaths, listPathTransits, probePair } from "../probed-paths.ts";
-import { TrafficClassifier } from "../probes/traffic-classes.ts";
-import { listPathGroups } from "../reachability.ts";
-import { selectForbiddenPaths } from "./forbidden-traffic.ts";
-import { endsAtStoppedVms, selectGrade } from "./grader.ts";
+import type { EndGroup } from "./ends/end-groups.ts";
+import { listEndGroups } from "./ends/end-groups.ts";
+import { isSource } from "./ends/networks.ts";
+import { selectForbiddenPaths } from "./losses/forbidden-traffic.ts";
+import { endsAtStoppedVms, selectGrade } from "./losses/grader.ts";
+import { getDomainGroups, hasPaths, listPathTransits, probePair } from "./probed-paths.ts";
+import { TrafficClassifier } from "./probes/traffic-classes.ts";
+import { listPathGroups } from "./reachability.ts";
 
 /** Paths that have worked. */
 export interface ListedPaths extends PathSet {
