@@ -28,6 +28,10 @@ const FIRST_MEMBERS = {
   "doctor.json#/properties/mutes/items/properties/mute": "code row until ids",
   "doctor.json#/properties/skipped/items": "zone reason failed checks",
   "monitor.json#/$defs/doctor": "version command monitor status doctor",
+  "monitor.json#/$defs/incidents": "version command completeSince gaps incidents",
+  "monitor.json#/$defs/incidents/properties/gaps/items": "start end",
+  "monitor.json#/$defs/incidents/properties/incidents/items": "finding zone tenants start end reason count",
+  "monitor.json#/$defs/incidents/properties/incidents/items/properties/finding": "id code severity text",
   "monitor.json#/$defs/status": "version command monitor status findings",
   "monitor.json#/$defs/status/properties/findings":
     "severities isIncomplete readErrors muted otherWarnings otherZonesAtFault",
@@ -80,9 +84,8 @@ function listRequiredMembers(...roots: string[]): Record<string, string> {
 }
 
 test("the client requires no member that was added to an object of /api/v1", () => {
-  expect(listRequiredMembers("monitor.json#/$defs/status", "monitor.json#/$defs/doctor")).toEqual(
-    FIRST_MEMBERS,
-  );
+  const responses = ["status", "doctor", "incidents"].map((name) => `monitor.json#/$defs/${name}`);
+  expect(listRequiredMembers(...responses)).toEqual(FIRST_MEMBERS);
 });
 
 test("an absent count of assertions is not shown", () => {
