@@ -23,7 +23,7 @@ export function listCauses(
   status: DeploymentStatus,
   findings: readonly DoctorFinding[],
   paths: readonly PathGroup[],
-  muted: readonly DoctorFinding[],
+  muted: readonly DoctorFinding[] = [],
 ): TopologyCause[] {
   const faults = findings.flatMap((finding, index): TopologyCause[] => {
     const { text, paths, since } = finding;

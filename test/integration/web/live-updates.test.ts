@@ -146,7 +146,11 @@ test("serves the JSON of `topology` without waiting for a probe or analyzing aga
   const { monitor, address } = await startWebServer(sandbox, "--interval=600");
   const evaluations = await monitor.read("ovn_ic_analysis_evaluations_total");
   const served = await (await monitor.request("/api/v1/topology")).text();
-  expect(parseJsonOutput(served)).toEqual({
+  expect(parseJsonOutput(served)).toHaveProperty("causes.0.predatesMonitor", true);
+  // Only a monitor has the start of a fault.
+  const omitOnsets = (key: string, value: unknown) =>
+    key === "since" || key === "predatesMonitor" ? undefined : value;
+  expect(JSON.parse(served, omitOnsets)).toEqual({
     ...Object(parseJsonOutput(stdout)),
     timestamp: expect.any(String),
   });

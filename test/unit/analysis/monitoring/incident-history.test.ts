@@ -46,10 +46,12 @@ function serve(history: IncidentHistory) {
 
 /** Returns the members of each incident that describe its course. */
 function listCourses(history: IncidentHistory) {
-  return serve(history).incidents.map(({ finding: { id }, zone, zones, tenants, ...course }) => ({
-    id,
-    ...course,
-  }));
+  return serve(history).incidents.map(
+    ({ finding: { id }, zone, zones, tenants, isTenantFault, ...course }) => ({
+      id,
+      ...course,
+    }),
+  );
 }
 
 function listTimes(history: IncidentHistory, ...findings: DoctorFinding[]) {
