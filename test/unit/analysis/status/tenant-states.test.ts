@@ -66,7 +66,13 @@ test.each<[string, string[], FixtureMutation]>([
     (name) => computeStatus(selectDomains(all, { switches: [name] })).transits[0]?.state,
   );
   expect(selected).toEqual(states);
-  const topology = buildTopology(all, runChecks(all, DOCTOR_CHECKS));
+  const [report, since] = [runChecks(all, DOCTOR_CHECKS), "2026-01-01T00:00:00.000Z"];
+  const topology = buildTopology(all, {
+    ...report,
+    findings: report.findings.map((own) => ({ ...own, since })),
+  });
+  // A tenant that inherits the fault of a zone also inherits its start.
+  expect(topology.tenants.flatMap(({ causes }) => causes).filter((own) => own.since !== since)).toEqual([]);
   expect(topology.tenants.map(({ verdict }) => verdict.state)).toEqual(states);
   const tree = renderTree(topology, await selectPalette(process.stdout, { NO_COLOR: "1" }));
   const headings = SWITCHES.map((name) => new RegExp(`^${name} +(\\w+)$`, "m").exec(tree)?.[1]);
