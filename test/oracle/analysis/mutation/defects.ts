@@ -69,8 +69,8 @@ export const DEFECTS: readonly Defect[] = [
   {
     title: "a baseline that shows no loss",
     file: "src/analysis/doctor/baseline/comparison.ts",
-    original: "return { baseline, losses };",
-    replacement: "return { baseline, losses: [] };",
+    original: "return { baseline, losses, isolated };",
+    replacement: "return { baseline, losses: [], isolated };",
     caughtBy: "loss-accepted",
   },
   {
