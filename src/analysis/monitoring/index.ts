@@ -33,6 +33,7 @@ export { selectBaselines } from "./losses/loss-records.ts";
 export type { MemorySnapshot } from "./losses/memory-snapshot.ts";
 export type { PathList, RecordedCause, RecordedPaths } from "./losses/path-list.ts";
 export type { ZoneIdentity } from "./losses/zone-renames.ts";
+export { identifyZones } from "./losses/zone-renames.ts";
 export { SavedState } from "./shards/saved-state.ts";
 
 // The incidents.

@@ -18,6 +18,7 @@ import { probeLiveness } from "#deployment/probes/probe-liveness";
 import { LiveDeployment, needInterconnection } from "#deployment/reader/index";
 import type { DatabaseId } from "#deployment/state/database-id";
 import type { DeploymentState } from "#deployment/state/deployment-state";
+import { DeploymentIdentity } from "./deployment-identity.ts";
 import { InitialLoad } from "./initial-load.ts";
 import type { MemoryFiles, StoredMemory } from "./memory-files.ts";
 
@@ -65,6 +66,8 @@ const STATE_FILE_TIMEOUTS_MS = { load: 30_000, flush: 3000 } as const;
  * @example await new HealthMonitor(endpoints, options).run(signal, ({ health }) => console.log(health.zones));
  */
 export class HealthMonitor {
+  /** Names the state files. It is updated before each evaluation. */
+  readonly identity = new DeploymentIdentity();
   readonly #endpoints: DeploymentEndpoints;
   readonly #options: HealthMonitorOptions;
   readonly #pool: ConnectionPool;
@@ -91,8 +94,6 @@ export class HealthMonitor {
   #hasStateChange = true;
   /** When each database last became readable after an outage. */
   readonly #returnedAt = new Map<DatabaseId, number>();
-  /** The UUID of IC_NB_Global when IC-NB was last read. */
-  #identity: string | undefined;
   /** The progress of reading the state files. Their contents wait here for the next evaluation. */
   #storedMemory: "unread" | "loading" | StoredMemory | "restored" = "unread";
   #wakeProbes = () => {};
@@ -297,8 +298,8 @@ export class HealthMonitor {
       await this.#evaluation;
       if (signal.aborted) return;
       const { snapshot } = this.#incremental.memory;
-      if (this.#identity !== undefined && this.#storedMemory === "restored" && snapshot !== null)
-        this.#options.memoryFiles?.save(this.#identity, snapshot, this.#report.isComplete);
+      if (this.identity.current !== undefined && this.#storedMemory === "restored" && snapshot !== null)
+        this.#options.memoryFiles?.save(this.identity.current, snapshot, this.#report.isComplete);
       onUpdate(this.#report);
       const wait = Math.min(this.#incremental.dueAt - performance.now(), this.#options.interval);
       if (wait > 0 && !this.#hasNewInput)
@@ -314,7 +315,7 @@ export class HealthMonitor {
   async #readState(signal: AbortSignal): Promise<DeploymentState> {
     const { memory } = this.#incremental;
     const state = await this.#live.read();
-    this.#identity = state.ic.icNb.IC_NB_Global.first()?._uuid ?? this.#identity;
+    this.identity.update(state);
     await this.#restoreMemory(signal);
     memory.followRenames(state);
     const rows = memory.takeNeededRows();
@@ -324,13 +325,14 @@ export class HealthMonitor {
     return this.#live.read();
   }
 
-  /** Reads the state files as soon as IC-NB's identity is known. A slow file is used in a later evaluation. */
+  /** Reads the state files as soon as their identity is known. A slow file is used in a later evaluation. */
   async #restoreMemory(signal: AbortSignal): Promise<void> {
     const { memoryFiles } = this.#options;
-    if (memoryFiles === undefined || this.#identity === undefined) return;
+    const { current } = this.identity;
+    if (memoryFiles === undefined || current === undefined) return;
     if (this.#storedMemory === "unread") {
       this.#storedMemory = "loading";
-      const loaded = memoryFiles.load(this.#identity).then((stored) => {
+      const loaded = memoryFiles.load(current, this.identity.former).then((stored) => {
         this.#storedMemory = stored;
       });
       await waitAtMost(loaded, STATE_FILE_TIMEOUTS_MS.load, signal);

@@ -14,6 +14,8 @@ export interface Heartbeat {
   /** The `savedAt` of the history that was current then. */
   readonly savedAt: string;
   readonly aliveAt: string;
+  /** See `DeploymentIdentity.zoneRows`. */
+  readonly zoneRows?: readonly string[];
 }
 
 const TIME = is.matching<string>(
@@ -66,7 +68,11 @@ const HISTORY = is.object<StoredHistory>({
   gaps: is.required(is.array(is.object<MonitorGap>({ start: is.required(TIME), end: is.required(TIME) }))),
   incidents: is.required(is.array(INCIDENT)),
 });
-const HEARTBEAT = is.object<Heartbeat>({ savedAt: is.required(TIME), aliveAt: is.required(TIME) });
+const HEARTBEAT = is.object<Heartbeat>({
+  savedAt: is.required(TIME),
+  aliveAt: is.required(TIME),
+  zoneRows: is.array(is.string),
+});
 
 /** The file of the incidents. It is written only when they change, and at the stop. */
 export const INCIDENT_FORMAT: StateFormat<StoredHistory> = {
@@ -82,7 +88,7 @@ export const INCIDENT_FORMAT: StateFormat<StoredHistory> = {
 export const HEARTBEAT_FORMAT: StateFormat<Heartbeat> = {
   extension: "alive",
   subject: "run times",
-  maxBytes: 1024,
+  maxBytes: 1024 * 1024,
   decode: (text) => decode<Heartbeat>(text, HEARTBEAT),
   encode,
 };

@@ -2,6 +2,7 @@
 import type { HistoryTiming, IncidentChange, MonitorReport, StoredHistory } from "#analysis/monitoring/index";
 import { IncidentHistory } from "#analysis/monitoring/index";
 import { interruptibleSleep } from "#core/util/interruptible-sleep";
+import type { DeploymentIdentity } from "./deployment-identity.ts";
 import type { Heartbeat } from "./incident-file-format.ts";
 import { HEARTBEAT_FORMAT, INCIDENT_FORMAT } from "./incident-file-format.ts";
 import type { StateFile, StateFormat } from "./state-file.ts";
@@ -19,8 +20,8 @@ type FileOpener = <T>(format: StateFormat<T>) => StateFile<T> | undefined;
 interface HistoryFiles {
   readonly incidents: StateFile<StoredHistory>;
   readonly heartbeat: StateFile<Heartbeat>;
-  /** The IC-NB whose name the files have. */
-  identity: string;
+  /** The identity under which the files were read. */
+  readonly identity: string;
   /** The last write of the incidents. */
   saved?: { readonly revision: number; readonly identity: string; readonly savedAt: string };
 }
@@ -30,20 +31,30 @@ export class IncidentRecorder {
   /** It is replaced if a file is read after the first report. */
   history: IncidentHistory;
   readonly #timing: HistoryTiming;
+  readonly #identity: DeploymentIdentity;
   readonly #openFile: FileOpener;
+  readonly #log: (line: string) => void;
   /** null while they are being read, so that an empty history cannot replace them. */
   #files: HistoryFiles | null = null;
-  /** The IC-NB whose files were requested last. */
+  /** The identity whose files were requested last. */
   #selected: string | undefined;
-  /** The UUID of IC_NB_Global when IC-NB was last read. */
-  #identity: string | undefined;
+  /** Whether `#selected` has been compared with the deployment. */
+  #isChecked = false;
   #writing: Promise<void> | null = null;
   #heartbeatAt = Number.NEGATIVE_INFINITY;
   readonly #closing = new AbortController();
 
-  constructor(timing: HistoryTiming, openFile: FileOpener = () => undefined) {
+  /** @param identity must be updated before each report. `load` tells it about the earlier run. */
+  constructor(
+    timing: HistoryTiming,
+    identity: DeploymentIdentity,
+    openFile: FileOpener = () => undefined,
+    log: (line: string) => void = () => {},
+  ) {
     this.#timing = timing;
+    this.#identity = identity;
     this.#openFile = openFile;
+    this.#log = log;
     this.history = new IncidentHistory(timing);
   }
 
@@ -57,13 +68,7 @@ export class IncidentRecorder {
 
   /** See `IncidentHistory.update`. The files are written in the background. */
   update(report: MonitorReport): IncidentChange[] {
-    const identity = report.deployment.withOptionalIc().ic.icNb.IC_NB_Global.first()?._uuid;
-    if (this.#identity === undefined && identity !== undefined && identity !== this.#selected) {
-      // The newest history was that of another deployment.
-      if (this.#selected !== undefined) this.history = new IncidentHistory(this.#timing);
-      void this.#read(identity);
-    }
-    this.#identity = identity ?? this.#identity;
+    if (!this.#isChecked) this.#checkSelection();
     const changes = this.history.update(report);
     this.#startWriting();
     return changes;
@@ -77,6 +82,21 @@ export class IncidentRecorder {
     await interruptibleSleep(FILE_TIMEOUTS_MS.flush, signal, (wake) => void written.then(wake));
   }
 
+  /** Replaces the newest history if it belongs to another deployment. */
+  #checkSelection(): void {
+    const [{ current, former }, selected] = [this.#identity, this.#selected];
+    if (current === undefined) return;
+    this.#isChecked = true;
+    if (selected !== undefined) {
+      if (selected === current || selected === former) return;
+      this.#log(
+        `no memory of the last run on this address: its files (${selected}) belong to another IC-NB and other zones`,
+      );
+      this.history = new IncidentHistory(this.#timing);
+    }
+    void this.#read(current);
+  }
+
   async #read(identity: string): Promise<void> {
     this.#selected = identity;
     this.#files = null;
@@ -84,6 +104,7 @@ export class IncidentRecorder {
     if (incidents === undefined || heartbeat === undefined) return;
     const [stored, beat] = [await incidents.load(identity), await heartbeat.load(identity)];
     if (this.#selected !== identity) return;
+    this.#identity.earlier = { identity, zoneRows: beat?.zoneRows ?? [] };
     // After a failed write of the incidents, the heartbeat would hide that the later ones are missing.
     if (stored !== null)
       this.history = new IncidentHistory(this.#timing, {
@@ -121,7 +142,7 @@ export class IncidentRecorder {
   async #write(): Promise<void> {
     const [files, { history }] = [this.#files, this];
     if (files === null || history.startedAt === null) return;
-    const [identity, now] = [this.#identity ?? files.identity, new Date()];
+    const [identity, now] = [this.#identity.current ?? files.identity, new Date()];
     this.#heartbeatAt = performance.now();
     if (files.saved?.revision !== history.revision || files.saved.identity !== identity) {
       const stored = history.list(now);
@@ -129,7 +150,11 @@ export class IncidentRecorder {
       files.incidents.save(identity, stored);
     }
     await files.incidents.flush();
-    files.heartbeat.save(identity, { savedAt: files.saved.savedAt, aliveAt: now.toISOString() });
+    files.heartbeat.save(identity, {
+      savedAt: files.saved.savedAt,
+      aliveAt: now.toISOString(),
+      zoneRows: [...this.#identity.zoneRows],
+    });
     await files.heartbeat.flush();
   }
 }

@@ -21,8 +21,8 @@ export class MemoryFiles {
   }
 
   /** See `StateFile.load`. */
-  load(identity: string): Promise<StoredMemory> {
-    return Promise.all([this.#losses.load(identity), this.#paths.load(identity)]);
+  load(current: string, former?: string): Promise<StoredMemory> {
+    return Promise.all([this.#losses.load(current, former), this.#paths.load(current, former)]);
   }
 
   /**

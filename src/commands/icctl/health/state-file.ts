@@ -40,7 +40,7 @@ interface Version<T> {
 }
 
 /**
- * A file of the monitor on one listen address. Each IC-NB has its own file, and `identity` is its IC_NB_Global UUID.
+ * A file of the monitor on one listen address. Each deployment has its own file; see `DeploymentIdentity`.
  * A process that is killed leaves either the old or the new content.
  */
 export class StateFile<T> {
@@ -69,9 +69,12 @@ export class StateFile<T> {
   /**
    * Reads the content of the previous run, and checks that the directory is writable. Returns null if the file is
    * missing or cannot be used. `save` has no effect until this call has ended.
+   *
+   * @param former is read if `current` has no file. The next write then moves that file.
    */
-  async load(identity: string): Promise<T | null> {
+  async load(current: string, former = current): Promise<T | null> {
     const { subject, maxBytes } = this.#format;
+    const identity = former === current || (await this.#exists(current)) ? current : former;
     let file = "the state directory";
     let content: T | null = null;
     try {
@@ -160,6 +163,15 @@ export class StateFile<T> {
   #report(problem: string): void {
     if (problem !== "" && problem !== this.#problem) this.#log(problem);
     this.#problem = problem;
+  }
+
+  async #exists(identity: string): Promise<boolean> {
+    try {
+      await access(this.#getPath(identity));
+      return true;
+    } catch (error) {
+      return !isMissing(error);
+    }
   }
 
   #getPath(identity: string): string {

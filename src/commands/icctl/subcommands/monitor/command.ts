@@ -64,8 +64,11 @@ async function runMonitor(options: MonitorOptions): Promise<number> {
   });
   const signals = new TerminationSignals();
   try {
-    const recorder = new IncidentRecorder(monitor.historyTiming, (format) =>
-      selectStateFile(format, options.metricsListen),
+    const recorder = new IncidentRecorder(
+      monitor.historyTiming,
+      monitor.identity,
+      (format) => selectStateFile(format, options.metricsListen),
+      log,
     );
     const webUi = new WebUi(monitor, new ResultsApi(monitor, recorder));
     await serve(monitor, recorder, webUi, access, options, signals.abortSignal).finally(() => webUi.close());

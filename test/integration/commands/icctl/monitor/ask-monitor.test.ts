@@ -153,7 +153,7 @@ test("a monitor serves no results before its first analysis, or after its analys
   const interval = 10_000;
   const endpoints = resolveDeploymentEndpoints({}, (await getSandbox()).env);
   const monitor = new HealthMonitor(endpoints, { timeout: WAIT_TIMEOUT_MS, interval, readMutes: () => [] });
-  const recorder = new IncidentRecorder(monitor.historyTiming);
+  const recorder = new IncidentRecorder(monitor.historyTiming, monitor.identity);
   const webUi = new WebUi(monitor, new ResultsApi(monitor, recorder));
   const server = await listenHttp("0", {}, { fallback: (...args) => webUi.handleRequest(...args) });
   onTestFinished(async () => {

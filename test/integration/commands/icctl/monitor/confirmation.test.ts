@@ -30,7 +30,10 @@ test("a monitor whose analysis has stalled confirms the old time, and marks the 
   const endpoints = resolveDeploymentEndpoints({}, (await getSandbox()).env);
   const options = { timeout: WAIT_TIMEOUT_MS, interval: INTERVAL_MS, readMutes: () => [] };
   const monitor = new HealthMonitor(endpoints, options);
-  const webUi = new WebUi(monitor, new ResultsApi(monitor, new IncidentRecorder(monitor.historyTiming)));
+  const webUi = new WebUi(
+    monitor,
+    new ResultsApi(monitor, new IncidentRecorder(monitor.historyTiming, monitor.identity)),
+  );
   const server = await listenHttp("127.0.0.1:0", {}, { fallback: (...args) => webUi.handleRequest(...args) });
   const stop = new AbortController();
   const running = monitor.run(stop.signal, (report) => webUi.update(report));

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, watch, writeFileSync } from "node:fs";
 import type { AddressInfo } from "node:net";
 import { createServer } from "node:net";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import type { IncidentList } from "#analysis/topology/incidents";
 import { joinCtlCommands } from "#sandbox/command-line";
@@ -58,6 +58,10 @@ test("a restart keeps the current losses, ends a repaired one, and finds one tha
   expect(statSync(file).mode & 0o777).toBe(0o600);
 
   await nbctl("lr-policy-del vpc-t2");
+  // The files outlast the identity of IC-NB, which a restore into an empty database changes.
+  const icNbctl = async (...args: string[]) => (await getSandbox()).run("ovn-ic-nbctl", args);
+  await icNbctl("--all", "destroy", "IC_NB_Global");
+  await icNbctl("init");
   const second = await start();
   // The first complete result must have the loss, or the alert would end.
   expect(await second.read("ovn_ic_fault")).toEqual(getFault(1));
@@ -69,7 +73,9 @@ test("a restart keeps the current losses, ends a repaired one, and finds one tha
   await expectFaults(third, { ...getFault(1), ...getFault(3) });
   await nbctl("lr-policy-del vpc-t1", "lr-policy-del vpc-t3");
   await expectFaults(third, {});
+  expect(await (await third.request("/api/v1/incidents")).text()).toContain('"ts-t2"');
   await third.stop();
+  expect(readdirSync(directory).filter((name) => name.startsWith(basename(file, "losses")))).toEqual([]);
   expect(readdirSync(directory).filter((name) => name.endsWith(".losses"))).toEqual([]);
 });
 

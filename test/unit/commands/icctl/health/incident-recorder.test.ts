@@ -3,10 +3,12 @@ import { mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import type { MonitorReport } from "#analysis/monitoring/index";
+import { DeploymentIdentity } from "#commands/icctl/health/deployment-identity";
 import { INCIDENT_FORMAT } from "#commands/icctl/health/incident-file-format";
 import { IncidentRecorder } from "#commands/icctl/health/incident-recorder";
 import { getStateDirectory } from "#commands/icctl/health/state-directory";
 import { StateFile } from "#commands/icctl/health/state-file";
+import { DeploymentState } from "#deployment/state/deployment-state";
 import { createTempDirectory } from "#test/harness/programs/ic-daemon";
 import { waitUntil } from "#test/harness/wait";
 import { omitDatabases } from "#test/unit/analysis/monitoring/follower";
@@ -31,13 +33,19 @@ afterEach(() => {
 /** Runs a monitor until it has saved the reports, and returns its history. */
 async function run(...reports: MonitorReport[]) {
   const timing = { launchedAt: Date.now(), settleMs: 0, maxSilenceMs: Number.POSITIVE_INFINITY };
+  const [identity, write] = [new DeploymentIdentity(), (line: string) => log.push(line)];
   const recorder = new IncidentRecorder(
     timing,
-    (format) => new StateFile(format, "a:1", (line) => log.push(line)),
+    identity,
+    (format) => new StateFile(format, "a:1", write),
+    write,
   );
   const saves = vi.spyOn(StateFile.prototype, "save").mockClear();
   await recorder.load(new AbortController().signal);
-  for (const report of reports) recorder.update(report);
+  for (const report of reports) {
+    identity.update(report.deployment);
+    recorder.update(report);
+  }
   await waitUntil(() => saves.mock.calls.length > 0, "the history is being saved");
   await recorder.close();
   return recorder.history.list();
@@ -51,7 +59,7 @@ test("rapid changes are combined in few writes, and the last one is saved", asyn
   expect((await run(FAULTY)).incidents).toMatchObject([{ count: 51, end: null }]);
 });
 
-test("the history is available without IC-NB, but is not mixed with that of another IC-NB", async () => {
+test("the history is available without IC-NB, but is not mixed with that of another deployment", async () => {
   await run(FAULTY);
   const withoutIc = createReport({}, { deployment: omitDatabases(FAULTY.deployment, "icNb") });
   expect((await run(withoutIc)).incidents).toHaveLength(1);
@@ -59,6 +67,18 @@ test("the history is available without IC-NB, but is not mixed with that of anot
   const other = readFileSync(getPath("incidents", "other"), "utf8");
   expect(await run(createReport({}))).toMatchObject({ incidents: [], gaps: [] });
   expect(readFileSync(getPath("incidents", "other"), "utf8")).toBe(other);
+  expect(log).toContainEqual(expect.stringContaining("no memory"));
+});
+
+test("an IC-NB without IC_NB_Global has an identity, which an unreadable one lacks", () => {
+  const { dumps, rows } = FAULTY.deployment;
+  const [identity, unread] = [new DeploymentIdentity(), omitDatabases(FAULTY.deployment, "icNb")];
+  identity.update(unread);
+  expect(identity.current).toBeUndefined();
+  identity.update(new DeploymentState(dumps, { ...rows, icNb: unread.rows.icNb }));
+  expect(identity.current).toEqual(expect.any(String));
+  identity.update(FAULTY.deployment);
+  expect(identity.current).toBe(IDENTITY);
 });
 
 test.each([true, false])(
