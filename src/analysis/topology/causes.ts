@@ -10,7 +10,7 @@ import { isBroken, isFaultCause } from "../paths/paths.ts";
 import type { DeploymentStatus, Health } from "../status/health.ts";
 import { HEALTH_STATES, listTenantFaults, listUnavailableIc } from "../status/health.ts";
 import { listVerdictSubjects } from "../status/verdict.ts";
-import type { TopologyCause, ViolatedAssertion } from "./model.ts";
+import type { CauseOnset, TopologyCause, ViolatedAssertion } from "./model.ts";
 
 const isViolation = ({ code }: DoctorFinding) => getAssertionKind(getCheck(code)) !== undefined;
 
@@ -66,9 +66,7 @@ export function listCauses(
 }
 
 /** Converts `DoctorFinding.since` to the members of a cause. */
-export function describeCauseOnset(
-  since: DoctorFinding["since"],
-): Pick<TopologyCause, "since" | "predatesMonitor"> {
+export function describeCauseOnset(since: DoctorFinding["since"]): CauseOnset {
   if (since === undefined) return {};
   return since === null ? { predatesMonitor: true } : { since };
 }
@@ -82,9 +80,7 @@ function listPathCauses(
   findings: readonly DoctorFinding[],
   muted: readonly DoctorFinding[],
 ): TopologyCause[] {
-  const describeReporter = (
-    cause: PathCause,
-  ): Pick<TopologyCause, "since" | "predatesMonitor" | "isMuted"> => {
+  const describeReporter = (cause: PathCause): CauseOnset & Pick<TopologyCause, "isMuted"> => {
     const ids = isFaultCause(cause) ? [getFaultId(cause), ...(cause.causedBy ?? [])] : [];
     const reporter = [...findings, ...muted].find(({ faults }) => faults?.some((id) => ids.includes(id)));
     return {
@@ -112,5 +108,11 @@ function listPathCauses(
 
 /** @param findings the findings before `groupByCause`, which combines the violations that have one cause */
 export function listViolatedAssertions(findings: readonly DoctorFinding[]): ViolatedAssertion[] {
-  return findings.filter(isViolation).map(({ rows, text }) => ({ transitSwitch: rows[0]?.name ?? "", text }));
+  return findings
+    .filter(isViolation)
+    .map(({ rows, text, since }) => ({
+      transitSwitch: rows[0]?.name ?? "",
+      text,
+      ...describeCauseOnset(since),
+    }));
 }

@@ -215,8 +215,16 @@ export interface TopologySource extends PathNetwork, RouterIdentity {
   readonly receivingPorts: readonly string[];
 }
 
+/** The start of a cause. A direct read has neither member. */
+export interface CauseOnset {
+  /** When `monitor` first saw the cause, in ISO 8601 format. Absent with `predatesMonitor`. */
+  readonly since?: string;
+  /** Set if the cause already existed when `monitor` started, so that its start is not known. */
+  readonly predatesMonitor?: true;
+}
+
 /** A reason why a zone, a tenant or the IC databases are not healthy. */
-export interface TopologyCause {
+export interface TopologyCause extends CauseOnset {
   readonly state: HealthState;
   readonly text: string;
   /** The zones in which the cause was found; empty for the IC databases, and in a `TopologyTenant`. */
@@ -227,16 +235,12 @@ export interface TopologyCause {
   readonly finding?: number;
   /** Set for the first cause of each fault that the verdict names. */
   readonly isMain?: true;
-  /** When `monitor` first saw the cause, in ISO 8601 format. Absent in a direct read, and with `predatesMonitor`. */
-  readonly since?: string;
-  /** Set if the cause already existed when `monitor` started, so that its start is not known. */
-  readonly predatesMonitor?: true;
   /** Set if the cause changes no state because its finding is muted. */
   readonly isMuted?: true;
 }
 
 /** An assertion that the configuration violates. */
-export interface ViolatedAssertion {
+export interface ViolatedAssertion extends CauseOnset {
   /** The transit switch on which the assertion is stored. */
   readonly transitSwitch: string;
   /** @example "ts1: az1/red must not reach az2/blue, but requests are delivered" */

@@ -1,5 +1,11 @@
 /** The causes of a verdict, the next steps and the violated assertions. */
-import type { NextStep, Topology, TopologyCause, ViolatedAssertion } from "#analysis/topology/model";
+import type {
+  CauseOnset,
+  NextStep,
+  Topology,
+  TopologyCause,
+  ViolatedAssertion,
+} from "#analysis/topology/model";
 import type { TopologyIndex } from "../model/topology-index.ts";
 import { h, icon } from "../util/dom.ts";
 import { renderDetails } from "../util/expansions.ts";
@@ -62,7 +68,7 @@ function renderList(noun: string, items: readonly HTMLElement[], limit: number):
 }
 
 function renderCause({ topology }: TopologyIndex, cause: TopologyCause): HTMLElement {
-  const { state, text, zones, since } = cause;
+  const { state, text, zones } = cause;
   const finding = cause.finding === undefined ? undefined : topology.findings[cause.finding];
   const details = [
     ...zones.map((zone) => renderLink({ view: "zone", zone }, zone)),
@@ -72,8 +78,7 @@ function renderCause({ topology }: TopologyIndex, cause: TopologyCause): HTMLEle
         formatQuantity(finding.paths.count, `${finding.grade === "narrowed" ? "affected" : "broken"} path`),
       ),
     cause.isMuted && "muted",
-    since && h("span", {}, "since ", renderTime(since)),
-    cause.predatesMonitor && h("span", {}, "since before the monitor started"),
+    renderOnset(cause),
     finding && renderLink({ view: "findings", code: finding.code }, finding.code),
   ];
   // An unreadable database gets its own style: the state is only unknown, but it is as urgent as a failure.
@@ -89,9 +94,21 @@ function renderCause({ topology }: TopologyIndex, cause: TopologyCause): HTMLEle
   );
 }
 
-function renderViolation({ transitSwitch: name, text }: ViolatedAssertion): HTMLElement {
-  const link = renderLink({ view: "switch", name }, text);
-  return h("li", { class: "cause failed" }, icon("failed", "violated"), h("p", {}, link));
+function renderOnset({ since, predatesMonitor }: CauseOnset): HTMLElement | null {
+  if (since !== undefined) return h("span", {}, "since ", renderTime(since));
+  return predatesMonitor ? h("span", {}, "since before the monitor started") : null;
+}
+
+function renderViolation(violation: ViolatedAssertion): HTMLElement {
+  const link = renderLink({ view: "switch", name: violation.transitSwitch }, violation.text);
+  const onset = renderOnset(violation);
+  return h(
+    "li",
+    { class: "cause failed" },
+    icon("failed", "violated"),
+    h("p", {}, link),
+    onset && h("small", {}, onset),
+  );
 }
 
 function renderStep({ text, fix, contact }: NextStep): HTMLElement {

@@ -214,6 +214,18 @@ test.each(CASES.filter(({ code }) => ["IC0412", "IC0416", "IC0606", "IC0701"].in
   },
 );
 
+test.each([
+  ["2026-01-01T00:00:00.000Z", { since: "2026-01-01T00:00:00.000Z" }],
+  [null, { predatesMonitor: true }],
+])("a violated assertion has the start %s of its finding", (since, onset) => {
+  const fixture = new DeploymentFixture();
+  CASES.find(({ code }) => code === "IC0652")?.mutate(fixture);
+  const deployment = new DeploymentState(fixture.dumps);
+  const report = runChecks(deployment, DOCTOR_CHECKS);
+  const findings = report.findings.map((finding) => ({ ...finding, since }));
+  expect(buildTopology(deployment, { ...report, findings }).violatedAssertions).toMatchObject([onset]);
+});
+
 test("orderMatrix groups similar rows and columns and puts empty rows last", () => {
   // The even rows and columns form one group, and the odd rows and columns form another.
   const marks = [0, 1, 2, 3].flatMap((row) =>
