@@ -4,6 +4,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
+import { readMutes } from "#commands/icctl/files/mute-file";
 import { createTempDirectory } from "../harness/programs/ic-daemon.ts";
 import { runOrThrow } from "../harness/programs/process.ts";
 import { VERSION } from "./built-packages.ts";
@@ -183,6 +184,15 @@ test.each([
   const directory = env?.find(({ name }) => name === "XDG_STATE_HOME")?.value;
   const mount = volumeMounts.find(({ mountPath, readOnly }) => mountPath === directory && !readOnly);
   expect(volumes).toContainEqual({ name: mount?.name, ...source });
+});
+
+test("monitor.mutes becomes the monitor's mute file, and does not replace the pods", async () => {
+  const id = 'IC0655:az2/lr2/policy=100/inport=="a:b"&&tcp.dst<80/drop';
+  const [plain, chart] = [await render({}), await render({ "monitor.mutes": [id] })];
+  const file = join(createTempDirectory(), "mutes.json");
+  writeFileSync(file, chart.get("ConfigMap", "ovn-ic-monitor").data["mutes.json"] ?? "");
+  expect(readMutes(file)).toEqual([{ code: "IC0655", row: id, until: null, ids: [id] }]);
+  expect(chart.get("Deployment", "ovn-ic-monitor")).toEqual(plain.get("Deployment", "ovn-ic-monitor"));
 });
 
 test("the web UI's peers are admitted to the monitors, but not to the controllers", async () => {

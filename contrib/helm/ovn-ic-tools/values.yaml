@@ -88,9 +88,11 @@ monitor:
   replicas: 2
   # The port for the metrics, the health probes and the web UI.
   port: 9477
-  # An existing PersistentVolumeClaim for the current losses, with ReadWriteMany if the pods can run on several nodes.
-  # With "", the losses survive a restart of the container, but not a replacement of the pod.
+  # An existing PersistentVolumeClaim for the losses and the incidents, with ReadWriteMany if the pods can run on several
+  # nodes. With "", they survive a restart of the container, but not a replacement of the pod.
   stateClaimName: ""
+  # The identities of the findings to mute, as `ovn-icctl doctor -v --from URL` prints them.
+  mutes: []
   webUi:
     # Enables the web UI. An existing Secret whose key `token` has at least 16 characters.
     tokenSecretName: ""

@@ -7,6 +7,14 @@
 {{- /* The monitor reads its config file only at startup, so a change must replace the pods. */}}
 {{- $_ := set $component "podAnnotations" (dict "checksum/config" (sha256sum $config)) }}
 {{- include "ovn-ic-tools.configMap" $component }}
+{{- /* The format of `doctor mute`, which cannot write to a ConfigMap. A running monitor rereads this file. */}}
+{{- $mutes := list }}
+{{- range .Values.monitor.mutes }}
+  {{- $mutes = append $mutes (dict "code" (first (splitList ":" .)) "row" . "until" nil "ids" (list .)) }}
+{{- end }}
+{{- with $mutes }}
+  mutes.json: {{ toJson . | quote }}
+{{- end }}
 ---
 apiVersion: apps/v1
 kind: Deployment
