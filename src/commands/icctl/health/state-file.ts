@@ -75,21 +75,22 @@ export class StateFile<T> {
   async load(current: string, former = current): Promise<T | null> {
     const { subject, maxBytes } = this.#format;
     const identity = former === current || (await this.#exists(current)) ? current : former;
-    let file = "the state directory";
+    const file = this.#describeFile(identity);
     let content: T | null = null;
     try {
-      file = this.#getPath(identity);
-      content = await this.#format.decode(await readOwnFile(file, maxBytes));
-      this.#log(`read the ${subject} in ${file}`);
+      content = await this.#decode(await readOwnFile(this.#getPath(identity), maxBytes));
+      this.#log(`loaded the ${subject} from ${file}`);
     } catch (error) {
       if (!isMissing(error))
-        this.#log(`no memory of earlier ${subject}: cannot read ${file}: ${describeErrno(error)}`);
+        this.#log(
+          `no memory of earlier ${subject}: cannot read ${file}: ${describeErrno(error)}; continuing without it`,
+        );
     }
     try {
       await prepareDirectory();
-      await removeTemporaryFiles(file);
+      await removeTemporaryFiles(this.#getPath(identity));
     } catch (error) {
-      this.#reportWriteError(error);
+      this.#reportWriteError(identity, error);
     }
     this.#identity = identity;
     this.#isValid = content !== null;
@@ -126,6 +127,15 @@ export class StateFile<T> {
     return this.#writing;
   }
 
+  async #decode(text: string): Promise<T> {
+    if (text === "") throw new Error("it is empty");
+    try {
+      return await this.#format.decode(text);
+    } catch (error) {
+      throw new Error(`its content is invalid (${describeErrno(error)})`, { cause: error });
+    }
+  }
+
   async #writeWanted(): Promise<void> {
     const [wanted, written, { isSame = Object.is }] = [this.#wanted, this.#written, this.#format];
     this.#wanted = null;
@@ -137,7 +147,7 @@ export class StateFile<T> {
     } catch (error) {
       this.#wanted ??= wanted;
       this.#retryAt = performance.now() + RETRY_DELAY_MS;
-      this.#reportWriteError(error);
+      this.#reportWriteError(wanted.identity, error);
     }
   }
 
@@ -153,11 +163,20 @@ export class StateFile<T> {
     this.#report(omitted === undefined ? "" : `a restart discards ${omitted}: ${file} has reached its limit`);
   }
 
-  #reportWriteError(error: unknown): void {
+  #reportWriteError(identity: string, error: unknown): void {
     this.#report(
-      `no memory of ${this.#format.subject} across a restart: cannot write to the state directory: ` +
-        `${describeErrno(error)}; set XDG_STATE_HOME to a writable directory`,
+      `no memory of ${this.#format.subject} across a restart: cannot write ${this.#describeFile(identity)}: ` +
+        `${describeErrno(error)}; correct that, or set XDG_STATE_HOME to a writable directory`,
     );
+  }
+
+  /** Names the file in a message. A user without a home directory has no such path. */
+  #describeFile(identity: string): string {
+    try {
+      return this.#getPath(identity);
+    } catch {
+      return "the state directory";
+    }
   }
 
   #report(problem: string): void {

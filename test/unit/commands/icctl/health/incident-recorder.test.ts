@@ -104,7 +104,7 @@ test.each([true, false])(
 test("a damaged file is reported, and a new history starts", async () => {
   writeFileSync(getPath("incidents"), '{"version":1,"inc');
   await run(FAULTY);
-  expect(log).toEqual([expect.stringContaining("no memory")]);
+  expect(log).toEqual([expect.stringMatching(/^no memory .*\.incidents: its content is invalid/)]);
   expect((await run(FAULTY)).gaps).toHaveLength(1);
   expect(readdirSync(getStateDirectory())).toHaveLength(2);
 });
