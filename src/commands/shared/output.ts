@@ -37,8 +37,10 @@ export const EXIT_STATUS_HELP: readonly (readonly [status: string, meaning: stri
 
 export type FailOnSeverity = Severity | "never";
 
-export function failOnOption(): Option {
-  const option = new Option("--fail-on <SEVERITY>", "Exit 2 on findings of this severity or higher")
+/** @param countsPaths whether the command also fails for a broken path */
+export function failOnOption({ countsPaths = false } = {}): Option {
+  const paths = countsPaths ? "; a broken path counts as an error" : "";
+  const option = new Option("--fail-on <SEVERITY>", `Exit 2 on findings of this severity or higher${paths}`)
     .choices([...SEVERITIES, "never"])
     .default("error");
   const parseChoice = option.parseArg;

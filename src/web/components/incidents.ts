@@ -132,7 +132,7 @@ function renderState(row: HistoryRow, isCurrent: boolean): HTMLElement {
 
 /** @param listedCodes the checks whose view has a finding. It omits the past ones, and the effects of another cause. */
 function renderFinding(row: HistoryRow, listedCodes: ReadonlySet<string>): Child[] {
-  if (!isIncident(row)) return ["The monitor was stopped. Faults in this period may be missing."];
+  if (!isIncident(row)) return ["The monitor was stopped or starting. Faults in this period may be missing."];
   const { code, text } = row.finding;
   return [
     row.end === null && listedCodes.has(code) ? renderLink({ view: "findings", code }, code) : code,

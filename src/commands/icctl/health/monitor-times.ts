@@ -7,7 +7,7 @@ import type { MonitorTimes } from "./results.ts";
 export function describeMonitorTimes(times: MonitorTimes | undefined): string[] {
   if (times === undefined) return [];
   const { ageSeconds, deferredSeconds, remembersSince } = times;
-  const period = `Monitor: results are ${ageSeconds} s old; losses are recorded ${describeOnset(remembersSince)}.`;
+  const period = `Monitor: results are ${ageSeconds} s old; running ${describeOnset(remembersSince)}.`;
   if (deferredSeconds === undefined) return [period];
   return [period, `Not yet analyzed: changes of VMs and pods in the last ${deferredSeconds} s.`];
 }

@@ -86,7 +86,7 @@ export function doctorCommand(): Command {
     .option("--fix", "Ask for confirmation, then apply only the safe fixes")
     .option("-v, --verbose", "Show every finding, without truncating long lists")
     .option("--json", "Print JSON")
-    .addOption(failOnOption());
+    .addOption(failOnOption({ countsPaths: true }));
   addSourceOptions(addScopeOptions(command)).action((options: Options) =>
     runSubcommand("doctor", () => (asksMonitor(options) ? printMonitorFindings(options) : doctor(options))),
   );

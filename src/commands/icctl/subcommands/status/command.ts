@@ -38,7 +38,7 @@ export function statusCommand(): Command {
       ]),
     )
     .option("--json", "Print JSON")
-    .addOption(failOnOption());
+    .addOption(failOnOption({ countsPaths: true }));
   return addSourceOptions(addScopeOptions(command)).action((options: StatusCommandOptions) =>
     runSubcommand("status", () => (options.watch === true ? watchStatus(options) : runStatus(options))),
   );

@@ -37,7 +37,7 @@ export function formatHistory(
   const rows = [
     ...gaps.map(({ start, end }) => ({
       start,
-      cells: [formatTime(start), formatTime(end), "gap", "", "", "", "the monitor was not running"],
+      cells: [formatTime(start), formatTime(end), "gap", "", "", "", "the monitor was stopped or starting"],
     })),
     ...incidents.map((incident) => ({ start: incident.start, cells: listCells(incident) })),
   ];

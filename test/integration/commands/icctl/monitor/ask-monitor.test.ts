@@ -103,8 +103,8 @@ test("a path that a new policy closes fails its tenant, with the time, until the
   expect(status).toBe(2);
   expect(stdout).toMatch(/^ts-t1 +FAILED .*\[since \d{4}-\S+Z\]$/m);
   expect(stdout).toContain("2 closed");
-  expect(stdout).toContain("# on the host of the monitor, if the loss is intended");
-  expect(stdout).toMatch(/^Monitor: results are \d+ s old; losses are recorded since \S+Z\.$/m);
+  expect(stdout).toContain("# on the host of the monitor, if the loss is intended (omit --for");
+  expect(stdout).toMatch(/^Monitor: results are \d+ s old; running since \S+Z\.$/m);
   expect(stdout).toContain(`ovn-icctl doctor --from=http://${address}\n`);
   expect(await ask(address, "status", "--switch=ts-t1")).toMatchObject({ status: 2 });
   expect(await ask(address, "status", "--switch=ts-t2")).toMatchObject({ status: 0 });
