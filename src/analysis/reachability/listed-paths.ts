@@ -14,11 +14,14 @@ import { getCauseKey, getNetworkKey, listEndZones, PROTOCOLS } from "#analysis/p
 import { ignoreUnknownColumns } from "#analysis/paths/simulated-result";
 import { deliversAll, deliversAny, mayDeliver } from "#analysis/paths/total-loss";
 import { omitObservedFaults } from "#analysis/trace/index";
-import { isDrained } from "#core/model/index";
 import { groupByKeys } from "#core/util/group-by";
 import type { Steps } from "#core/util/steps";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import { listUnavailableDatabases, withMemoizationInSteps } from "#deployment/state/deployment-state";
+import {
+  listDrainedZones,
+  listUnavailableDatabases,
+  withMemoizationInSteps,
+} from "#deployment/state/deployment-state";
 import { omitIgnoredOptions } from "#deployment/state/ignored-options";
 import type { EndGroup } from "./ends/end-groups.ts";
 import { listEndGroups } from "./ends/end-groups.ts";
@@ -27,7 +30,7 @@ import { selectForbiddenPaths } from "./losses/forbidden-traffic.ts";
 import { endsAtStoppedVms, selectGrade } from "./losses/grader.ts";
 import { getDomainGroups, hasPaths, listPathTransits, probePair } from "./probed-paths.ts";
 import { TrafficClassifier } from "./probes/traffic-classes.ts";
-import { listPathGroups } from "./reachability.ts";
+import { buildPathGroups } from "./reachability.ts";
 
 /** Paths that have worked. */
 export interface ListedPaths extends PathSet {
@@ -86,9 +89,7 @@ function* gradeAll<T extends ListedPaths>(
   list: readonly T[],
 ): Steps<GradedPaths<T>[]> {
   const current = new PathDivider(yield* tracePaths(state, list));
-  const drained = [...state.loadedZones.values()]
-    .filter(({ view }) => isDrained(view))
-    .map(({ name }) => name);
+  const drained = listDrainedZones(state);
   const graded: GradedPaths<T>[] = [];
   for (const listed of list) {
     const hasDrainedEnd = listEndZones(listed).some((zone) => drained.includes(zone));
@@ -121,7 +122,7 @@ function* tracePaths(state: DeploymentState, list: readonly ListedPaths[]): Step
     for (const to of new Set(own.flatMap(({ destinations }) => findEnds(destinations)))) {
       if (to.family !== from.family || !hasPaths(from, to, states)) continue;
       const pair = probePair(classifier, { transits: listPathTransits(from, to), from, to }, states);
-      for (const group of listPathGroups([pair], 0))
+      for (const group of buildPathGroups([pair], 0))
         traced.push({ ...ignoreUnknownColumns(group), ends: [from, to] });
       yield;
     }

@@ -107,11 +107,11 @@ export function buildReachability(
 ): Reachability {
   const unread = new Set(listRoutingDomains(deployment).flatMap(({ unreadZones }) => unreadZones));
   for (const peer of listPeerZones(deployment)) unread.delete(peer);
-  return { groups: listPathGroups(pairs, index), unreadZones: [...unread].sort() };
+  return { groups: buildPathGroups(pairs, index), unreadZones: [...unread].sort() };
 }
 
 /** Lists the verdicts of some pairs in the state at `index`. */
-export function listPathGroups(pairs: readonly ProbedPair[], index: number): PathGroup[] {
+export function buildPathGroups(pairs: readonly ProbedPair[], index: number): PathGroup[] {
   return pairs
     .filter(({ from, to }) => usesInterconnection(from, to, index))
     .filter(({ from, to }) => from.states[index] !== undefined && to.states[index] !== undefined)

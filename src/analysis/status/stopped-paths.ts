@@ -4,13 +4,14 @@
  */
 
 import { listSummarizedPaths } from "../doctor/assessment/broken-paths.ts";
+import { isStopped } from "../doctor/checks/routes/path-lost.ts";
 import type { DoctorFinding } from "../doctor/index.ts";
 import { PathDivider } from "../paths/path-divider.ts";
 import type { PathGroup } from "../paths/paths.ts";
 
 /** Lists the paths that a finding reports as closed or removed, unless they are partly broken. */
 export function listStoppedPaths(findings: readonly DoctorFinding[]): ReturnType<typeof listSummarizedPaths> {
-  const stopped = findings.filter(({ grade }) => grade === "closed" || grade === "removed");
+  const stopped = findings.filter(isStopped);
   const sets = new Set(stopped.flatMap(({ paths }) => listSummarizedPaths(paths)));
   return [...sets].filter(({ after }) => after !== "partly-broken");
 }
@@ -26,11 +27,11 @@ export function markStoppedPaths(
   return groups.flatMap((group) => {
     const parts = divider.divide(group);
     // The monitor can have newer verdicts than losses.
-    const isStopped = ({ match }: (typeof parts)[number]) => match?.after === group.verdict;
-    if (!parts.some(isStopped)) return group;
+    const isLost = ({ match }: (typeof parts)[number]) => match?.after === group.verdict;
+    if (!parts.some(isLost)) return group;
     return parts.map((part): PathGroup => {
       const { sources, destinations } = part;
-      return { ...group, sources, destinations, verdict: isStopped(part) ? "broken" : group.verdict };
+      return { ...group, sources, destinations, verdict: isLost(part) ? "broken" : group.verdict };
     });
   });
 }

@@ -4,7 +4,7 @@ import type { DatabaseLiveness } from "#core/connection/database-liveness";
 import { assessDatabase } from "#core/connection/database-liveness";
 import type { ObservedFault } from "#core/model/gateways/observed-fault";
 import type { DatabaseName, RowOf, RowSource, Schemas, ZoneSources } from "#core/model/index";
-import { memoizeByIdentity, SCHEMAS, ZoneView } from "#core/model/index";
+import { isDrained, memoizeByIdentity, SCHEMAS, ZoneView } from "#core/model/index";
 import { is } from "#core/util/arguments";
 import { ProblemError } from "#core/util/problem";
 import { reportProgress } from "#core/util/progress";
@@ -444,3 +444,8 @@ export const DEPLOYMENT_STATE = is.matching<DeploymentState>(
   (value) => value instanceof DeploymentState,
 );
 export const DEPLOYMENT = is.required(DEPLOYMENT_STATE);
+
+/** @internal Lists the names of the loaded zones that are drained. */
+export function listDrainedZones({ loadedZones }: DeploymentState): string[] {
+  return [...loadedZones.values()].flatMap(({ name, view }) => (isDrained(view) ? name : []));
+}

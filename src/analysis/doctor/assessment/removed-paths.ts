@@ -1,8 +1,7 @@
 /** Keeps the paths with the grade `removed` in a report, because a mute or a selection of checks can omit their finding. */
 
-import type { LossGrade, PathNetwork, PathSet } from "#analysis/paths/paths";
-import { joinKey } from "#core/model/index";
-import { groupByKeys } from "#core/util/group-by";
+import { PathDivider } from "#analysis/paths/path-divider";
+import type { LossGrade, PathSet } from "#analysis/paths/paths";
 
 /** A symbol keeps the paths out of JSON. */
 const REMOVED_PATHS = Symbol("removedPaths");
@@ -19,18 +18,6 @@ export function noteRemovedPaths(losses: readonly (PathSet & { readonly grade: L
 
 /** Returns a function that checks whether all paths of a set have the grade `removed` in a report. */
 export function createRemovalTest(report: object & TrackedReport): (set: PathSet) => boolean {
-  const removed = (report[REMOVED_PATHS] ?? []).map(({ sources, destinations }) => ({
-    sources,
-    destinations: new Set(destinations.map(getNetworkKey)),
-  }));
-  const bySource = groupByKeys(removed, ({ sources }) => sources.map(getNetworkKey));
-  return ({ sources, destinations }) =>
-    sources.every((from) => {
-      const own = bySource.get(getNetworkKey(from)) ?? [];
-      return destinations.every((to) => own.some((set) => set.destinations.has(getNetworkKey(to))));
-    });
-}
-
-function getNetworkKey({ zone, router, switch: name, prefix }: PathNetwork): string {
-  return joinKey(zone, router ?? "", name ?? "", prefix);
+  const removed = new PathDivider(report[REMOVED_PATHS] ?? []);
+  return (set) => removed.subtract(set).length === 0;
 }

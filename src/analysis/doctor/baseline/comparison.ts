@@ -11,9 +11,9 @@ import {
   withMemoizationInBoth,
 } from "#analysis/reachability/index";
 import { omitObservedFaults } from "#analysis/trace/index";
-import { isDrained } from "#core/model/index";
 import type { Steps } from "#core/util/steps";
 import type { DeploymentState } from "#deployment/state/deployment-state";
+import { listDrainedZones } from "#deployment/state/deployment-state";
 import type { ChangedRow } from "./changed-rows.ts";
 import { findChangedRow } from "./changed-rows.ts";
 
@@ -51,8 +51,8 @@ export function* compareWithBaseline(
   ...[earlier, current]: ComparedStates
 ): Steps<BaselineComparison & { readonly isolated: readonly PathSet[] }> {
   const states = [omitObservedFaults(earlier), omitObservedFaults(current)] as const;
-  const [baseline, { loadedZones }] = states;
-  const drained = [...loadedZones.values()].filter(({ view }) => isDrained(view)).map(({ name }) => name);
+  const [baseline] = states;
+  const drained = listDrainedZones(states[1]);
   const changes = yield* compareReachabilityInSteps(...states);
   const graded = changes.filter(({ grade }) => grade !== undefined);
   const losses = withMemoizationInBoth(states, () =>

@@ -10,6 +10,7 @@ import { groupByKeys } from "#core/util/group-by";
 import { isPeer } from "#deployment/state/deployment-state";
 import type { MonitorReport } from "../reports/monitor-report.ts";
 import type { HealthSummary, LostPaths } from "../shards/health-summary.ts";
+import { listPathGroups } from "../shards/health-summary.ts";
 import type { FaultEvidence } from "./incident-record.ts";
 import { hasTransit } from "./incident-record.ts";
 
@@ -69,7 +70,7 @@ export class AbsenceJudge {
     if (!isLoss && fault.transits.some((name) => this.#listGaps(name).some((own) => skips(own, fault.code))))
       return "unknown";
     if (fault.paths.length === 0) return "repaired";
-    this.#current ??= new PathDivider(this.#report.health.paths.flatMap(({ groups }) => groups));
+    this.#current ??= new PathDivider(listPathGroups(this.#report.health));
     const groups = listMatches(this.#current, fault.paths);
     // Another fault can still break the paths of a repaired one. A loss also has no outcome if its file was deleted.
     const isRepaired = isLoss || isListed ? groups.some(deliversAny) : groups.length > 0;

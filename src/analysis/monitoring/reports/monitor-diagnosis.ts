@@ -23,6 +23,7 @@ import { getTenantSelection } from "#deployment/scope/selected-tenants";
 import type { DomainSelector } from "#deployment/state/deployment-scope";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { listPeerZones } from "#deployment/state/deployment-state";
+import { listPathGroups } from "../shards/health-summary.ts";
 import { listSeeds } from "../shards/shard.ts";
 import type { MonitorReport } from "./monitor-report.ts";
 
@@ -73,7 +74,7 @@ export function buildMonitorDiagnosis(
     ...listUnknownLosses(deployment, { losses: lost }),
   ];
   const peers = listPeerZones(deployment);
-  const groups = health.paths.flatMap((domain) => domain.groups).filter(isCounted);
+  const groups = listPathGroups(health).filter(isCounted);
   const assertions = selectTransitStatuses(deployment, health.assertions).filter(({ ends }) =>
     isSelectedAssertion(deployment, ends),
   );

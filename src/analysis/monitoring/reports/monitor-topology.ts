@@ -2,6 +2,7 @@
 import type { Topology } from "#analysis/topology/index";
 import { assembleTopology, describeCauseOnset } from "#analysis/topology/index";
 import type { TopologyCause } from "#analysis/topology/model";
+import { listPathGroups } from "../shards/health-summary.ts";
 import { listComponentStates } from "./infrastructure.ts";
 import { buildMonitorDiagnosis } from "./monitor-diagnosis.ts";
 import type { MonitorReport } from "./monitor-report.ts";
@@ -10,7 +11,7 @@ import type { MonitorReport } from "./monitor-report.ts";
 export function buildMonitorTopology(report: MonitorReport): Topology {
   const { deployment, health, unreadSince } = report;
   const { diagnosis } = buildMonitorDiagnosis(report);
-  const groups = health.paths.flatMap((domain) => domain.groups);
+  const groups = listPathGroups(health);
   const topology = assembleTopology(deployment, diagnosis, groups, [], health.mutedFindings);
   const components = listComponentStates(deployment);
   const tenantZones = new Map(health.tenants.map(({ name, zones }) => [name, zones]));

@@ -5,6 +5,7 @@ import type { Schemas } from "#core/model/index";
 import { isDrained } from "#core/model/index";
 import { ADVERTISE_OPTION, DRAINED_OPTION } from "#core/schema/keys/index";
 import type { DeploymentState } from "#deployment/state/deployment-state";
+import { listDrainedZones } from "#deployment/state/deployment-state";
 import { SimulatedDeployment } from "./simulated-deployment.ts";
 
 /**
@@ -24,10 +25,6 @@ export function setZoneDrained(txn: Transaction<Schemas["nb"]>, undo = false): v
       txn.setKey("NB_Global", global._uuid, "options", ADVERTISE_OPTION.name, "false");
     }
   }
-}
-
-export function listDrainedZones({ loadedZones }: DeploymentState): string[] {
-  return [...loadedZones.values()].flatMap(({ name, view }) => (isDrained(view) ? name : []));
 }
 
 /** Predicts the state after the undrain of all zones. */

@@ -76,7 +76,7 @@ export function listLinkedZones(paths: PathSet): string[] {
 }
 
 /** Checks whether a loss has one of the grades that call for action. */
-export function isStopped({ grade }: Pick<PathLoss, "grade">): boolean {
+export function isStopped({ grade }: { readonly grade?: PathLoss["grade"] | undefined }): boolean {
   return grade === "closed" || grade === "removed";
 }
 
