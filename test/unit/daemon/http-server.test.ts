@@ -4,6 +4,7 @@ import { connect } from "node:net";
 import { text } from "node:stream/consumers";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { listenHttp, parseAddress, sendResponse, textResponse, writeResponseHead } from "#daemon/http-server";
+import { HttpTokenAuth } from "#daemon/http-token";
 import { waitUntil } from "#test/harness/wait";
 
 test("pipelined requests do not reach a handler", async () => {
@@ -63,4 +64,15 @@ test("an error response does not replace a response that has started", async () 
   sendResponse(response, textResponse(500, "error\n"));
   response.end("event\n");
   expect(await text(client)).toMatch(/^HTTP\/1\.1 200 .*\r\n\r\nevent\n$/s);
+});
+
+test.each([
+  ["Basic", {}],
+  ["Bearer", { "x-requested-with": "XMLHttpRequest" }],
+])("a wrong token gets a %s challenge with %j, so that only a navigation opens a dialog", (scheme, own) => {
+  const headers = { authorization: "Bearer wrong", ...own };
+  expect(new HttpTokenAuth("right").checkRequest({ headers })).toMatchObject({
+    status: 401,
+    headers: { "WWW-Authenticate": expect.stringMatching(`^${scheme} `) },
+  });
 });

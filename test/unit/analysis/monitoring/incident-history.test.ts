@@ -6,6 +6,7 @@ import { selectIncidents } from "#analysis/monitoring/index";
 import type { HealthSummary } from "#analysis/monitoring/shards/health-summary";
 import { INCIDENT_FORMAT } from "#commands/icctl/health/incident-file-format";
 import { formatHistory } from "#commands/icctl/subcommands/status/history";
+import { labelToUuid } from "#test/harness/memory/fixture-database";
 import { DAY_MS } from "./follower.ts";
 import { createHistory, MAX_SILENCE_MS, record, SETTLE_MS } from "./history-fixtures.ts";
 import { createFinding, createReport } from "./summary-fixtures.ts";
@@ -166,6 +167,18 @@ test.each<[string, boolean, string | null, Partial<Gap>, boolean?]>([
   expect(serve(history).incidents).toMatchObject([
     expected ? { reason: "repaired" } : { ...OPEN, isUnverified: true },
   ]);
+});
+
+test.each([
+  ["ts1", []],
+  ["ts2", ["repaired a"]],
+])("if a check has no result for %s, its absent finding about ts1 gives %j", (transit, changes) => {
+  const history = start();
+  const uuid = labelToUuid("icNb", "Transit_Switch", "ts1");
+  const rows = [{ database: "icNb", table: "Transit_Switch", uuid, name: "ts1" }] as const;
+  observe(history, 1, { findings: [createFinding("a", { code: "IC0412", zone: null, rows })] });
+  const gap: Gap = { zone: null, transit, reason: "unknown paths", failed: false, checks: ["IC0412"] };
+  expect(observe(history, 2, { skipped: [gap] })).toEqual(changes);
 });
 
 test("after an outage of a database, a fault has time to be reported again", () => {

@@ -2,6 +2,9 @@
 
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { isUndoFix } from "#analysis/fixes/undo";
+import { ListedBaseline } from "#analysis/monitoring/losses/listed-baseline";
+import { selectExpired } from "#analysis/monitoring/losses/tracked-loss";
+import { listPathGroups } from "#analysis/monitoring/shards/health-summary";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { addPolicy, addRoutedNetworks } from "../reachability/fixtures.ts";
 import { createDeploymentWithVms } from "../trace/fixtures.ts";
@@ -53,6 +56,41 @@ test("removed paths do not expire while they cut off a zone", async () => {
   const after = await follower.restart(omitNb(lost, "az2"));
   expect(listFaults(after.advance(DAY_MS).change(lost))).toContain("az1 failed IC0655");
   expect(after.change(buildTenants(detach(2))).advance(TIMEOUT_MS).losses).toEqual([]);
+});
+
+test("unknown paths let the removed paths of a cut-off zone expire only if all databases were read", () => {
+  const { deployment, health } = followLoss(dropTraffic(1), detach(2)).report;
+  const baseline = new ListedBaseline({ zones: [], paths: [] });
+  const history = { baseline, lastWorking: undefined, startedAt: 0, wasStopped: true, findings: [] };
+  const losses = health.lostPaths.map((loss) => ({ ...loss, ...history }));
+  // With a third zone, an outage makes some paths of az1 unknown, while others remain removed.
+  const groups = listPathGroups(health).map((group) => ({ ...group, verdict: "unknown" as const }));
+  const listExpired = (state: DeploymentState) =>
+    Array.from(
+      selectExpired(losses, DAY_MS, state, () => groups),
+      ({ grade }) => grade,
+    );
+  expect(listExpired(deployment)).toEqual(["removed", "removed"]);
+  expect(listExpired(omitNb(deployment, "az2"))).toEqual([]);
+});
+
+test("an expired path that is then closed is reported again", () => {
+  const build = (match: string, isRunning: boolean) => {
+    const fixture = addRoutedNetworks(createDeploymentWithVms(), ["10.7.0.0/24"]);
+    if (!isRunning) fixture.set("az2.sb", "Port_Binding", "vm2", { chassis: null });
+    return new DeploymentState(addPolicy(fixture, { match, action: "drop" }).dumps);
+  };
+  const listGrades = ({ report }: Follower) =>
+    report.health.lostPaths.flatMap(({ destinations, grade }) =>
+      destinations.some(({ prefix }) => prefix === "10.7.0.0/24") ? grade : [],
+    );
+  const follower = new Follower(build("ip4.dst == 192.0.2.1", true));
+  // The loss of the other network keeps the baseline, which still shows the expired path.
+  follower.change(build("tcp && ip4.dst == 10.0.2.0/24", false));
+  expect(listGrades(follower.advance(TIMEOUT_MS))).toEqual(["removed"]);
+  expect(listGrades(follower.advance(DAY_MS))).toEqual([]);
+  follower.change(build("tcp", true));
+  expect(listGrades(follower.advance(TIMEOUT_MS))).toEqual(["closed"]);
 });
 
 test.each([

@@ -1,12 +1,13 @@
 // Tests the losses that start while the monitor is stopped.
 
-import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { isUndoFix } from "#analysis/fixes/undo";
 import { LOSS_FORMAT } from "#commands/icctl/health/loss-file-format";
 import { MemoryFiles } from "#commands/icctl/health/memory-files";
 import { decodePaths, encodePaths, PATH_FORMAT } from "#commands/icctl/health/path-file-format";
+import { getStateDirectory } from "#commands/icctl/health/state-directory";
 import { StateFile } from "#commands/icctl/health/state-file";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
@@ -145,4 +146,15 @@ test("the list is written at most once a minute and at the stop, and only if it 
   expect((await files.load("uuid"))[1]?.paths).toHaveLength(2);
   expect(readdirSync(directory)).toHaveLength(1);
   expect(await files.load("another")).toEqual([null, null]);
+});
+
+test("a file of a later release is not removed by a monitor that has nothing to store", async () => {
+  vi.stubEnv("XDG_STATE_HOME", createTempDirectory());
+  mkdirSync(getStateDirectory());
+  writeFileSync(join(getStateDirectory(), "host:1.uuid.losses"), '{"version":2}');
+  const losses = new StateFile(LOSS_FORMAT, "host:1", () => {});
+  expect(await losses.load("uuid")).toBeNull();
+  losses.save("uuid", { baselines: [], losses: [] });
+  await losses.flush();
+  expect(readdirSync(getStateDirectory())).toEqual(["host:1.uuid.losses"]);
 });

@@ -2,6 +2,7 @@
 import { expect, test } from "vitest";
 import type { DoctorCheck } from "#analysis/doctor/index";
 import { applyMutes, DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
+import { noteFailingPaths } from "#analysis/status/failing-paths";
 import { decideHealthExitStatus, explainExitStatus } from "#commands/icctl/health/exit-status";
 import { buildDoctorResults, buildStatusResults } from "#commands/icctl/health/results";
 import { DeploymentState } from "#deployment/state/deployment-state";
@@ -46,6 +47,12 @@ test.each(["ip4.dst == 10.7.0.0/24", "ip4.dst == 10.7.0.0/24 && tcp.dst == 22"])
       expect(judge(load(divert(match)), { zones })).toEqual(["warning", true]);
   },
 );
+
+test("a path does not count for a zone that has neither its fault nor one of its ends", () => {
+  const report = runChecks(load(divert("ip4.dst == 10.7.0.0/24")), DOCTOR_CHECKS);
+  expect(noteFailingPaths(report, ["az3"])).toEqual({});
+  expect(noteFailingPaths(report, ["az3", "az2"])).toEqual({ hasFailingPaths: true });
+});
 
 test("a path does not count if its finding is muted, or if its check is not selected", () => {
   const deployment = load(divert("ip4.dst == 10.7.0.0/24"));
