@@ -18,3 +18,8 @@ export function interruptibleSleep(
     registerWake(end);
   });
 }
+
+/** Waits until `work` ends, the timeout expires or `signal` is aborted. `work` must not reject. */
+export function waitAtMost(work: Promise<void>, milliseconds: number, signal?: AbortSignal): Promise<void> {
+  return interruptibleSleep(milliseconds, signal, (wake) => void work.then(wake));
+}

@@ -11,7 +11,7 @@ import type { ConnectionLimits } from "#core/connection/connection-pool";
 import { ConnectionPool } from "#core/connection/connection-pool";
 import type { DeploymentEndpoints } from "#core/connection/endpoints";
 import { getResponseTimeout } from "#core/connection/timeouts";
-import { interruptibleSleep } from "#core/util/interruptible-sleep";
+import { interruptibleSleep, waitAtMost } from "#core/util/interruptible-sleep";
 import type { Steps } from "#core/util/steps";
 import type { DeploymentLiveness } from "#deployment/liveness/liveness";
 import { probeLiveness } from "#deployment/probes/probe-liveness";
@@ -373,11 +373,6 @@ export class HealthMonitor {
     if (incremental.isComplete) this.#advanceAnalysisTime(Math.min(probedAt, incremental.currentAt));
     this.#report = { ...this.#buildReport(deployment), deferredSince };
   }
-}
-
-/** Waits until `work` ends, the timeout expires or `signal` is aborted. */
-function waitAtMost(work: Promise<void>, timeout: number, signal = new AbortController().signal) {
-  return interruptibleSleep(timeout, signal, (wake) => void work.then(wake));
 }
 
 /** Runs a computation until it ends or `signal` is aborted, and lets the event loop run between time slices. */

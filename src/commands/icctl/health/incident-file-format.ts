@@ -1,13 +1,19 @@
 /** The formats of the files in which a monitor keeps its history; see FILES in ovn-icctl-monitor(8). */
 import type { IncidentRecord, StoredHistory } from "#analysis/monitoring/index";
 import { HISTORY_LIMITS } from "#analysis/monitoring/index";
-import type { PathNetwork, PathSet } from "#analysis/paths/paths";
+import type { PathSet } from "#analysis/paths/paths";
 import type { MonitorGap } from "#analysis/topology/incidents";
 import { is } from "#core/util/arguments";
 import { SEVERITIES } from "#core/util/severity";
 import type { StateFormat } from "./state-file.ts";
+import { parseStateJson } from "./state-file.ts";
+import { NETWORKS, TIME } from "./state-rules.ts";
 
 const VERSION = 1;
+
+interface Versioned {
+  readonly version: number;
+}
 
 /** Shows that a monitor was running after it had last changed its history. */
 export interface Heartbeat {
@@ -18,21 +24,7 @@ export interface Heartbeat {
   readonly zoneRows?: readonly string[];
 }
 
-const TIME = is.matching<string>(
-  "a time",
-  (value) => typeof value === "string" && !Number.isNaN(Date.parse(value)),
-);
 const NAMES = is.required(is.array(is.string));
-const NETWORKS = is.required(
-  is.array(
-    is.object<PathNetwork>({
-      zone: is.required(is.string),
-      router: is.required(is.nullable(is.string)),
-      switch: is.string,
-      prefix: is.name,
-    }),
-  ),
-);
 const INCIDENT = is.object<IncidentRecord>({
   finding: is.required(
     is.object<IncidentRecord["finding"]>({
@@ -62,13 +54,15 @@ const INCIDENT = is.object<IncidentRecord>({
     lastSeenAt: TIME,
   }),
 });
-const HISTORY = is.object<StoredHistory>({
+const HISTORY = is.object<StoredHistory & Versioned>({
+  version: is.required(is.number),
   savedAt: is.required(TIME),
   completeSince: is.required(TIME),
   gaps: is.required(is.array(is.object<MonitorGap>({ start: is.required(TIME), end: is.required(TIME) }))),
   incidents: is.required(is.array(INCIDENT)),
 });
-const HEARTBEAT = is.object<Heartbeat>({
+const HEARTBEAT = is.object<Heartbeat & Versioned>({
+  version: is.required(is.number),
   savedAt: is.required(TIME),
   aliveAt: is.required(TIME),
   zoneRows: is.array(is.string),
@@ -80,7 +74,7 @@ export const INCIDENT_FORMAT: StateFormat<StoredHistory> = {
   subject: "incidents",
   // A character takes up to three bytes, and the rest is room for the gaps.
   maxBytes: 4 * HISTORY_LIMITS.chars,
-  decode: (text) => decode<StoredHistory>(text, HISTORY),
+  decode: (text) => parseStateJson<StoredHistory>(text, VERSION, HISTORY),
   encode,
 };
 
@@ -89,19 +83,10 @@ export const HEARTBEAT_FORMAT: StateFormat<Heartbeat> = {
   extension: "alive",
   subject: "run times",
   maxBytes: 1024 * 1024,
-  decode: (text) => decode<Heartbeat>(text, HEARTBEAT),
+  decode: (text) => parseStateJson<Heartbeat>(text, VERSION, HEARTBEAT),
   encode,
 };
 
 function encode(content: object): { text: string } {
   return { text: `${JSON.stringify({ version: VERSION, ...content })}\n` };
-}
-
-function decode<T>(text: string, check: (value: unknown, name: string) => string | undefined): T {
-  const { version, ...content }: { version?: unknown } = Object(JSON.parse(text));
-  if (version !== VERSION) throw new Error(`unsupported format version ${JSON.stringify(version)}`);
-  const error = check(content, "file");
-  if (error !== undefined) throw new Error(error);
-  // The cast is safe because the rule has checked every member.
-  return content as T;
 }

@@ -1,7 +1,7 @@
 /** Keeps the `IncidentHistory` of a monitor in the state directory. */
 import type { HistoryTiming, IncidentChange, MonitorReport, StoredHistory } from "#analysis/monitoring/index";
 import { IncidentHistory } from "#analysis/monitoring/index";
-import { interruptibleSleep } from "#core/util/interruptible-sleep";
+import { interruptibleSleep, waitAtMost } from "#core/util/interruptible-sleep";
 import type { DeploymentIdentity } from "./deployment-identity.ts";
 import type { Heartbeat } from "./incident-file-format.ts";
 import { HEARTBEAT_FORMAT, INCIDENT_FORMAT } from "./incident-file-format.ts";
@@ -63,7 +63,7 @@ export class IncidentRecorder {
     const loading = Promise.resolve(this.#openFile(INCIDENT_FORMAT)?.findNewestIdentity()).then((identity) =>
       identity === undefined || this.#selected !== undefined ? undefined : this.#read(identity),
     );
-    return interruptibleSleep(FILE_TIMEOUTS_MS.load, signal, (wake) => void loading.then(wake));
+    return waitAtMost(loading, FILE_TIMEOUTS_MS.load, signal);
   }
 
   /** See `IncidentHistory.update`. The files are written in the background. */
@@ -78,8 +78,7 @@ export class IncidentRecorder {
   async close(): Promise<void> {
     this.#closing.abort();
     const written = Promise.resolve(this.#writing).then(() => this.#write());
-    const { signal } = new AbortController();
-    await interruptibleSleep(FILE_TIMEOUTS_MS.flush, signal, (wake) => void written.then(wake));
+    await waitAtMost(written, FILE_TIMEOUTS_MS.flush);
   }
 
   /** Replaces the newest history if it belongs to another deployment. */

@@ -13,9 +13,10 @@ import { markIgnoredZones } from "#deployment/scope/ignored-zones";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { redactBundle } from "#deployment/state/redact";
 import { readSnapshot, writeSnapshot } from "#deployment/state/snapshot";
-import { LISTING_MEMBERS, NETWORKS, ZONES } from "./path-file-format.ts";
+import { LISTING_MEMBERS, ZONES } from "./path-file-format.ts";
 import type { StateFormat } from "./state-file.ts";
 import { parseStateJson } from "./state-file.ts";
+import { NETWORKS, TIME } from "./state-rules.ts";
 
 const VERSION = 1;
 /** The maximum size of the file. */
@@ -42,9 +43,7 @@ const LOSS = is.object<LossRecord>({
   sources: NETWORKS,
   destinations: NETWORKS,
   grade: is.required(is.oneOf(...LOSS_GRADES)),
-  since: is.required(
-    is.matching<string>("a time", (value) => typeof value === "string" && !Number.isNaN(Date.parse(value))),
-  ),
+  since: is.required(TIME),
   wasStopped: is.required(is.boolean),
   hasDrainedEnd: is.required(is.boolean),
   isExpired: is.boolean,

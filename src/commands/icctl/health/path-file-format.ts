@@ -13,6 +13,7 @@ import { groupByKeys } from "#core/util/group-by";
 import { getOrCreate } from "#core/util/maps";
 import type { EncodedState, StateFormat } from "./state-file.ts";
 import { parseStateJson } from "./state-file.ts";
+import { NETWORKS } from "./state-rules.ts";
 
 const VERSION = 1;
 const MAX_FILE_BYTES = 16 * 1024 * 1024;
@@ -34,18 +35,6 @@ interface StoredPaths {
 
 const TEXT = is.required(is.string);
 const TEXTS = is.required(is.array(TEXT));
-
-/** The rule for the sources or the destinations of some paths. */
-export const NETWORKS = is.required(
-  is.array(
-    is.object<PathNetwork>({
-      zone: is.name,
-      router: is.required(is.nullable(is.string)),
-      switch: is.string,
-      prefix: is.name,
-    }),
-  ),
-);
 
 /** The rule for `PathList.zones`. */
 export const ZONES = is.array(
