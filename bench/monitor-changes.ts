@@ -6,7 +6,11 @@
  *
  * `--against` compares with another built checkout. `--only` selects scenarios by their key in `SCENARIOS`.
  */
-import { loadavg } from "node:os";
+import { once } from "node:events";
+import { mkdtempSync, rmSync } from "node:fs";
+import type { AddressInfo } from "node:net";
+import { createServer } from "node:net";
+import { loadavg, tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { parseArgs } from "node:util";
@@ -19,11 +23,12 @@ import { MonitoredDeployment } from "./monitor-changes/deployment.ts";
 import { SCENARIOS } from "./monitor-changes/scenarios.ts";
 import { describeMachine } from "./sync/report.ts";
 
-/** Exceeds the monitor's `--interval`, after which it has probed the servers and evaluated the changed VM ports. */
-const REACTION_MS = 12_000;
+/** Exceeds the monitor's `--interval` plus the minute after which it has stored the working paths. */
+const REACTION_MS = 72_000;
 /** The window exceeds the monitor's longest pause. */
 const IDLE_LIMITS = { windowMs: 4000, maxCpuMs: 200 };
-const IDLE_SAMPLE_MS = 20_000;
+/** Includes two rounds of the monitor's rarest periodic work: the probes of the servers and the state files. */
+const IDLE_SAMPLE_MS = 125_000;
 /** V8 collects the garbage of the first analysis within this time. */
 const COLLECTION_DELAY_MS = 30_000;
 
@@ -96,15 +101,28 @@ async function printTable(deployment: MonitoredDeployment, pids: readonly number
 }
 
 /** Starts the monitors one after another, so that their first analyses do not compete. */
-function measureBuilds(deployment: MonitoredDeployment, pids: readonly number[]): Promise<void> {
+async function measureBuilds(deployment: MonitoredDeployment, pids: readonly number[]): Promise<void> {
   const build = builds[pids.length];
   if (build === undefined) return printTable(deployment, pids);
-  return withMonitor(build, deployment.environment, (pid) => measureBuilds(deployment, [...pids, pid]));
+  const environment = { ...deployment.environment, XDG_STATE_HOME: stateHome };
+  // A monitor on port 0 writes no state files.
+  const args = [`--metrics-listen=${await findFreePort()}`];
+  return withMonitor(build, environment, (pid) => measureBuilds(deployment, [...pids, pid]), { args });
+}
+
+async function findFreePort(): Promise<number> {
+  const server = createServer().listen(0, "127.0.0.1");
+  await once(server, "listening");
+  const { port } = server.address() as AddressInfo;
+  await once(server.close(), "close");
+  return port;
 }
 
 const deployment = await MonitoredDeployment.start(root, tenants);
+const stateHome = mkdtempSync(join(tmpdir(), "monitor-changes-"));
 try {
   await measureBuilds(deployment, []);
 } finally {
   await deployment.stop();
+  rmSync(stateHome, { recursive: true, force: true });
 }
