@@ -2,9 +2,11 @@
  * Measures the CPU time that one change costs `ovn-icctl monitor`, in the deployment of the `tenants` benchmark with a
  * three-member IC-NB. The monitors of all builds run at the same time, and see the same changes.
  *
- *     npm run bench -- monitor-changes [--tenants=N] [--only=NAME,...] [--against=CHECKOUT]
+ *     npm run bench -- monitor-changes [--tenants=N] [--only=NAME,...] [--against=CHECKOUT] [--window=SECONDS]
  *
  * `--against` compares with another built checkout. `--only` selects scenarios by their key in `SCENARIOS`.
+ * `--window` sets the time for which each row is measured. With 63, each row includes the monitor's rarest periodic
+ * work: the probe of the servers, and the write of the working paths.
  */
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -23,12 +25,11 @@ import { MonitoredDeployment } from "./monitor-changes/deployment.ts";
 import { SCENARIOS } from "./monitor-changes/scenarios.ts";
 import { describeMachine } from "./sync/report.ts";
 
-/** Exceeds the monitor's `--interval` plus the minute after which it has stored the working paths. */
-const REACTION_MS = 72_000;
+/** Exceeds the monitor's `--interval`, after which it has probed the servers and evaluated the changed VM ports. */
+const MIN_REACTION_SECONDS = 12;
 /** The window exceeds the monitor's longest pause. */
 const IDLE_LIMITS = { windowMs: 4000, maxCpuMs: 200 };
-/** Includes two rounds of the monitor's rarest periodic work: the probes of the servers and the state files. */
-const IDLE_SAMPLE_MS = 125_000;
+const DEFAULT_IDLE_SECONDS = 20;
 /** V8 collects the garbage of the first analysis within this time. */
 const COLLECTION_DELAY_MS = 30_000;
 
@@ -37,9 +38,13 @@ const { values } = parseArgs({
     tenants: { type: "string", default: "300" },
     only: { type: "string" },
     against: { type: "string" },
+    window: { type: "string" },
   },
 });
 const tenants = parseCount("--tenants", values.tenants, 10);
+const windowSeconds = values.window && parseCount("--window", values.window, MIN_REACTION_SECONDS);
+const reactionMs = 1000 * (windowSeconds || MIN_REACTION_SECONDS);
+const idleSampleMs = 1000 * (windowSeconds || DEFAULT_IDLE_SECONDS);
 const scenarios = selectEntries("--only", values.only, SCENARIOS).map(([, scenario]) => scenario);
 // The path is relative to dist/run, because the benchmark is bundled into that directory before it runs.
 const root = join(import.meta.dirname, "../..");
@@ -77,16 +82,16 @@ async function printTable(deployment: MonitoredDeployment, pids: readonly number
     "Start (s)",
     pids.map((pid) => readUsage(pid).cpuSeconds),
   );
-  const idle = await measureCpuTime(pids, () => delay(IDLE_SAMPLE_MS));
-  printValues(`Idle for ${IDLE_SAMPLE_MS / 1000} s (s)`, idle);
+  const idle = await measureCpuTime(pids, () => delay(idleSampleMs));
+  printValues(`Idle for ${idleSampleMs / 1000} s (s)`, idle);
   for (const { label, apply } of scenarios.flatMap((scenario) => scenario(deployment))) {
     const startedAt = performance.now();
     const seconds = await measureCpuTime(pids, async () => {
       await apply();
-      await delay(REACTION_MS);
+      await delay(reactionMs);
       await waitForMonitors(pids);
     });
-    const idleSamples = (performance.now() - startedAt) / IDLE_SAMPLE_MS;
+    const idleSamples = (performance.now() - startedAt) / idleSampleMs;
     printValues(
       `${label} (s)`,
       seconds.map((total, i) => Math.max(total - idleSamples * (idle[i] ?? 0), 0)),
