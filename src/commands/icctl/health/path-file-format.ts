@@ -2,11 +2,11 @@
  * The format of the file in which a monitor keeps the paths that work; see FILES in ovn-icctl-monitor(8). Every later
  * release must read version 1.
  */
+import { isDeepStrictEqual } from "node:util";
 import type { PathList, RecordedCause, RecordedPaths, ZoneIdentity } from "#analysis/monitoring/index";
 import type { PathNetwork, PathSet } from "#analysis/paths/paths";
 import { LOSS_GRADES, listEndZones } from "#analysis/paths/paths";
 import type { RowRef } from "#core/model/index";
-import { memoizeByIdentity } from "#core/model/index";
 import { is } from "#core/util/arguments";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { groupByKeys } from "#core/util/group-by";
@@ -84,16 +84,15 @@ const STORED_PATHS = is.object<StoredPaths>({
   ),
 });
 
-const encodeOnce = memoizeByIdentity((list: PathList) => encodePaths(list));
-
 /** The file of the working paths. */
 export const PATH_FORMAT: StateFormat<PathList> = {
   extension: "paths",
   subject: "working paths",
   maxBytes: MAX_FILE_BYTES,
   decode: decodePaths,
-  encode: encodeOnce,
-  isSame: (left, right) => encodeOnce(left).text === encodeOnce(right).text,
+  encode: encodePaths,
+  // Two lists share the entries of the domains that were not evaluated again, so only the others are compared.
+  isSame: isDeepStrictEqual,
 };
 
 /**

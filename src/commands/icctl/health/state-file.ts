@@ -141,8 +141,9 @@ export class StateFile<T> {
     this.#wanted = null;
     if (wanted === null) return;
     try {
-      if (wanted.identity === written?.identity && isSame(wanted.content, written.content)) return;
-      await this.#write(wanted);
+      if (wanted.identity !== written?.identity || !isSame(wanted.content, written.content))
+        await this.#write(wanted);
+      // Keeping the newer of two equal contents makes the next comparison trivial.
       this.#written = wanted;
     } catch (error) {
       this.#wanted ??= wanted;
