@@ -134,7 +134,9 @@ export function* restoreLosses(
     if (baseline === undefined) return [];
     const history = { lastWorking: kept[record.lastWorking ?? -1], startedAt: getStart(record.since) };
     const unknown = { after: null, transits: [], attachments: [], causes: [] };
-    return { ...record, ...history, ...unknown, baseline, findings: record.findings ?? [] };
+    const mayBeRemoved = record.grade === "removed" || (record.grade === "unknown" && record.wasStopped);
+    const { findings = [] } = record;
+    return { ...record, ...history, ...unknown, baseline, findings, isUnchecked: !mayBeRemoved };
   });
   return { baselines: [...kept, ...listed], losses };
 }

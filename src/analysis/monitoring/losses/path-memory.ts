@@ -50,6 +50,7 @@ import {
   listLostPaths,
   rankLosses,
   selectExpired,
+  wasRemovedDuringStop,
 } from "./tracked-loss.ts";
 import type { ZoneIdentity } from "./zone-renames.ts";
 import { completeZones, identifyZones, renamePaths } from "./zone-renames.ts";
@@ -321,11 +322,20 @@ export class PathMemory {
     for (const loss of all) {
       yield;
       for (const { match, ...paths } of assigned.subtract(loss).flatMap((part) => earlier.divide(part))) {
-        if (loss.grade === "retired" && match?.grade !== "retired") this.retiredCount += countPaths(paths);
+        const isGone = match !== undefined && wasRemovedDuringStop(match, loss);
+        const isRetired = isGone || loss.grade === "retired";
+        if (isRetired && match?.grade !== "retired") this.retiredCount += countPaths(paths);
         const continued = match && continuesLoss(match, loss) ? match : undefined;
         const { since, startedAt, wasStopped, isExpired } = continued ?? fresh;
-        const findings = (loss.grade === "retired" ? match : continued)?.findings ?? [];
-        const history = { since, startedAt, wasStopped: wasStopped || isStopped(loss), isExpired, findings };
+        const history = {
+          since,
+          startedAt,
+          wasStopped: wasStopped || isStopped(loss),
+          // The baseline continues to show the removal, which must not become a new loss.
+          isExpired: isGone || isExpired,
+          isUnchecked: loss.grade === "unknown" && match?.isUnchecked,
+          findings: (isRetired ? match : continued)?.findings ?? [],
+        };
         const isEvicted = continued && !this.baselines.some((kept) => kept === continued.lastWorking);
         for (const { match: latest, ...part } of newest.divide(paths)) {
           const source = isEvicted ? undefined : latest;

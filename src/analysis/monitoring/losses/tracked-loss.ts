@@ -27,6 +27,8 @@ export interface TrackedLoss extends LostPaths, Pick<LossRecord, "wasStopped" | 
   readonly startedAt: number;
   /** See `LossRecord.findings`. */
   findings: readonly string[];
+  /** Set if the paths were not removed when the monitor stopped, and have not been evaluated since. */
+  readonly isUnchecked?: boolean | undefined;
 }
 
 /** Checks whether a loss is reported once it has lasted for the timeout. */
@@ -87,6 +89,14 @@ export function rankLosses(losses: readonly TrackedLoss[]): TrackedLoss[] {
 export function continuesLoss(earlier: TrackedLoss, { grade }: PathLoss): boolean {
   if (earlier.isExpired && grade === "closed") return false;
   return grade === earlier.grade || (earlier.wasStopped && (grade === "unknown" || isStopped({ grade })));
+}
+
+/**
+ * Checks whether the paths of a loss were removed while the monitor was stopped. That retires a path that worked, so
+ * it also ends a loss.
+ */
+export function wasRemovedDuringStop(earlier: TrackedLoss, { grade, after }: PathLoss): boolean {
+  return earlier.isUnchecked === true && grade === "removed" && after === null;
 }
 
 const indexPaths = memoizeByIdentity((paths: readonly RecordedPaths[]) => new PathDivider(paths));

@@ -39,6 +39,8 @@ interface TenantSummary extends TenantStatus {
 export interface LostPaths extends PathLoss {
   /** When the monitor first saw the loss, in ISO 8601 format. */
   readonly since: string;
+  /** The identities of the findings that have reported the loss. */
+  readonly findings?: readonly string[];
 }
 
 /**
@@ -46,7 +48,8 @@ export interface LostPaths extends PathLoss {
  *
  * - `lost`: they are still lost or unknown. Another finding may report them now.
  * - `retired`: they are gone, have a drained end, or are forbidden by an assertion.
- * - `expired`: they are still lost, but the loss fails nothing and has lasted for 24 hours.
+ * - `expired`: the loss is no longer reported. It fails nothing and has lasted for 24 hours, or its paths were removed
+ *   while the monitor was stopped.
  */
 export type LossOutcome = "lost" | "retired" | "expired";
 

@@ -97,7 +97,6 @@ test.each([
   ["a repair", [], undefined],
   ["a drain", [dropTraffic(2), drain], "retired"],
   ["an assertion", [dropTraffic(2), forbid()], "retired"],
-  ["a detachment", [detach(2)], "lost"],
 ])("the outcome of a loss shows %s, also if the monitor is stopped", async (_, changes, outcome) => {
   const follower = followLoss(dropTraffic(2));
   const [id = ""] = listIds(follower);
@@ -106,6 +105,19 @@ test.each([
     expect(listIds(own)).not.toContain(id);
     expect(own.report.lossOutcomes?.get(id)).toBe(outcome);
   }
+});
+
+test("a detachment continues a loss, unless the monitor is stopped", async () => {
+  const [follower, state] = [
+    followLoss(dropTraffic(1), dropTraffic(2)),
+    buildTenants(dropTraffic(1), detach(2)),
+  ];
+  const listGrades = ({ report }: Follower) => report.health.lostPaths.map(({ grade }) => grade);
+  const after = await follower.restart(state);
+  // The other loss keeps the baseline, which still shows the removal.
+  for (const own of [after, await after.restart(state)])
+    expect(listGrades(own.advance(TIMEOUT_MS))).toEqual(["closed", "closed"]);
+  expect(listGrades(follower.change(state))).toEqual(["closed", "closed", "removed", "removed"]);
 });
 
 test("a loss whose rows exceed the file's limit keeps its identity and start, until its path is reachable", async () => {
