@@ -41,7 +41,7 @@ export { SavedState } from "./shards/saved-state.ts";
 export type { HistoryTiming } from "./incidents/coverage.ts";
 export type { IncidentChange } from "./incidents/incident-history.ts";
 export { IncidentHistory } from "./incidents/incident-history.ts";
-export type { IncidentRecord, StoredHistory } from "./incidents/incident-record.ts";
+export type { IncidentRecord, RecordedTenant, StoredHistory } from "./incidents/incident-record.ts";
 export { HISTORY_LIMITS } from "./incidents/incident-store.ts";
 export { selectIncidents } from "./incidents/select-incidents.ts";
 

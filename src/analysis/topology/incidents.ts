@@ -20,6 +20,8 @@ export interface Incident {
   readonly zones?: readonly string[];
   /** The names of the tenants that the finding concerns, as in `Topology.tenants`. */
   readonly tenants: readonly string[];
+  /** The shared transits of `tenants`, if there are any. The finding does not concern their other tenants. */
+  readonly sharedTransits?: readonly string[];
   /** False if the fault counts against a zone or the IC databases, and can therefore concern every tenant. */
   readonly isTenantFault?: boolean;
   /** When the monitor first saw the fault. */
@@ -64,18 +66,22 @@ export function concernsZones({ zones = [] }: Incident, names: readonly string[]
 /**
  * Checks whether an incident concerns any of some tenants or transits. An incident of a zone concerns all tenants.
  *
- * @param related further tenants that belong to `names`, although their own names do not show it
+ * @param related further values of `Incident.tenants` that count, such as the shared transit of a named tenant
  */
 export function concernsTenants(
-  { isTenantFault, tenants }: Incident,
+  incident: Incident,
   names: readonly string[],
   related: ReadonlySet<string> = new Set(),
 ): boolean {
-  const overlaps = (tenant: string) => names.some((name) => isPartOf(tenant, name) || isPartOf(name, tenant));
-  return !isTenantFault || tenants.some((tenant) => related.has(tenant) || overlaps(tenant));
+  const { isTenantFault, tenants } = incident;
+  return (
+    !isTenantFault ||
+    names.some((name) => namesTenant(incident, name)) ||
+    tenants.some((own) => related.has(own))
+  );
 }
 
-/** Checks whether `name` is a tenant or its shared transit, with whose name the tenant's own starts. */
-export function isPartOf(tenant: string, name: string): boolean {
-  return tenant === name || tenant.startsWith(`${name}/`);
+/** Checks whether `name` is one of the tenants of an incident, or the shared transit of one. */
+export function namesTenant({ tenants, sharedTransits = [] }: Incident, name: string): boolean {
+  return tenants.includes(name) || sharedTransits.includes(name);
 }

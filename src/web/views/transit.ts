@@ -39,6 +39,7 @@ export function buildTransitDatapathView(
   const paths = selectTenantPaths(index.topology.destinations, [name]);
   const sharing = isWhole ? listSharingTenants(index, transit) : [];
   const names = new Set([name, ...sharing.map((own) => own.name)]);
+  const related = new Set([...names, transit.name]);
   const label = isWhole ? `Transit ${kind}` : "Tenant";
   // Split the ports between the left and right sides of the diagram. This halves the diagram's height and
   // shortens the edges.
@@ -68,7 +69,7 @@ export function buildTransitDatapathView(
     ],
     diagram:
       ports.length === 0 ? null : new GraphDiagram(index, sides, `${label} ${name} and its attached routers`),
-    incidents: (incident) => concernsTenants(incident, [name], names),
+    incidents: (incident) => concernsTenants(incident, [name], related),
     sections: [
       renderTenantTable(index, "Tenants", sharing),
       renderTenantTable(index, "Traffic with other tenants", tenant?.partners ? [tenant] : []),

@@ -12,7 +12,7 @@ import type { MonitorReport } from "../reports/monitor-report.ts";
 import type { HealthSummary, LostPaths } from "../shards/health-summary.ts";
 import { listPathGroups } from "../shards/health-summary.ts";
 import type { FaultEvidence } from "./incident-record.ts";
-import { hasTransit } from "./incident-record.ts";
+import { hasTenant, hasTransit } from "./incident-record.ts";
 
 /**
  * - `incomplete`: the analysis has not covered all domains.
@@ -92,6 +92,12 @@ export class AbsenceJudge {
     );
   }
 
+  /** Lists the identities under which the lost paths of a finding have been reported. */
+  listLossIds({ code, paths }: DoctorFinding): string[] {
+    const losses = isLossCode(code) ? this.#listLosses(listSummarizedPaths(paths)) : [];
+    return [...new Set(losses.flatMap(({ findings = [] }) => findings))];
+  }
+
   #listLosses(paths: readonly PathSet[]): LostPaths[] {
     this.#lost ??= new PathDivider(this.#report.health.lostPaths);
     return listMatches(this.#lost, paths);
@@ -107,10 +113,17 @@ export class AbsenceJudge {
     return this.#gapsByTransit.get(transit) ?? [];
   }
 
-  /** Checks whether the tenant was deleted, or a zone was deleted, decommissioned or removed from the config file. */
-  #isSubjectGone({ code, zones, transits }: FaultEvidence): boolean {
+  /** Checks whether the tenant was offboarded, or a zone was deleted, decommissioned or removed from the config file. */
+  #isSubjectGone({ code, zones, transits, tenants = [] }: FaultEvidence): boolean {
     const { deployment } = this.#report;
-    if (transits.length > 0 && !transits.some((name) => hasTransit(deployment, name))) return true;
+    const remains = (name: string) => {
+      const own = tenants.filter(({ transit }) => transit === name);
+      return (
+        hasTransit(deployment, name) &&
+        (own.length === 0 || own.some((tenant) => hasTenant(deployment, tenant)))
+      );
+    };
+    if (transits.length > 0 && !transits.some(remains)) return true;
     const isUnmonitored = (name: string) =>
       isPeer(deployment.zones.get(name)) &&
       this.#listGaps(undefined).some((gap) => gap.zone === name && skips(gap, code));

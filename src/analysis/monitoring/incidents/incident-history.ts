@@ -36,7 +36,7 @@ interface Fault {
   state: "open" | "muted" | "unrecorded";
   /**
    * The finding as it was last described. It keeps the tenants, whose rows may no longer exist when the fault ends.
-   * `pathCount` is null if only an earlier process has reported the finding.
+   * `pathCount` is null if the finding was described by an earlier process, or under another identity.
    */
   described: (Omit<IncidentChange, "reason"> & { readonly pathCount: number | null }) | null;
   absence: PendingEnd | null;
@@ -153,6 +153,7 @@ export class IncidentHistory {
     ];
     const remarks = index([...health.findings, ...health.mutedFindings].filter((own) => !isFault(own)));
     this.#followRemarks(remarks, judge, now);
+    this.#followIdentities(new Map([...shown, ...muted]), judge);
     const changes = this.#followShown([...shown.values()], report, judge, now);
     for (const finding of muted.values())
       if (!this.#faults.has(finding.id)) this.#faults.set(finding.id, this.#createFault(finding, judge, now));
@@ -171,6 +172,26 @@ export class IncidentHistory {
       if (!findings.has(id) && judge.findGap(remark) === null) this.#remarks.delete(id);
     for (const [id, finding] of findings)
       if (!this.#remarks.has(id)) this.#remarks.set(id, this.#createFault(finding, judge, now).occurrence);
+  }
+
+  /** Continues the incident of a loss under the finding that reports it now, because its cause is part of its identity. */
+  #followIdentities(findings: ReadonlyMap<string, DoctorFinding>, judge: AbsenceJudge): void {
+    for (const [id, finding] of findings)
+      for (const formerId of judge.listLossIds(finding)) {
+        const [former, own] = [this.#faults.get(formerId), this.#faults.get(id)];
+        if (findings.has(formerId) || former?.state !== "open" || former.described === null) continue;
+        // One finding can also explain several outages, each of which keeps its incident.
+        if (own !== undefined && (own.state !== "open" || own.onset.start !== former.onset.start)) continue;
+        if (judge.judge(formerId, former.occurrence, false) !== "continues") continue;
+        this.#store.transfer(formerId, id, own !== undefined);
+        this.#faults.delete(formerId);
+        const described = {
+          ...former.described,
+          finding: { ...former.described.finding, id },
+          pathCount: null,
+        };
+        this.#faults.set(id, { ...former, described });
+      }
   }
 
   #followShown(
@@ -243,12 +264,14 @@ export class IncidentHistory {
     }
     const { endedAfter: _, ...earlier } = latest;
     const wasWorse = earlier.finding.severity === "error" && description.finding.severity !== "error";
+    const shared = new Set([earlier, description].flatMap(({ sharedTransits = [] }) => sharedTransits));
     const record = {
       ...earlier,
       ...open,
       ...(wasWorse && { finding: earlier.finding }),
       zones: [...new Set([...(earlier.zones ?? []), ...description.zones])].sort(),
       tenants: [...new Set([...earlier.tenants, ...description.tenants])],
+      ...(shared.size > 0 && { sharedTransits: [...shared] }),
       isTenantFault: earlier.isTenantFault && description.isTenantFault,
       count: earlier.count + Number(state === "unrecorded"),
     };

@@ -49,6 +49,9 @@ export class IncidentStore {
     this.#gaps = stored.gaps;
     this.#completeSince = Date.parse(stored.completeSince);
     for (const record of stored.incidents) this.put(record);
+    // After `transfer`, the incident of a current fault can precede a closed one with the same identity.
+    for (const [key, { finding, occurrence }] of this.#records)
+      if (occurrence) this.#latest.set(finding.id, key);
     const byEnd = [...this.#closed].sort((left, right) => this.#getEnd(left) - this.#getEnd(right));
     this.#closed = new Set(byEnd);
   }
@@ -71,6 +74,22 @@ export class IncidentStore {
     this.revision++;
   }
 
+  /**
+   * Gives the open incident of one finding to another.
+   *
+   * @param isDuplicate whether the other finding has an open incident for the same outage. Only the older one remains.
+   */
+  transfer(from: string, to: string, isDuplicate: boolean): void {
+    const keys = (isDuplicate ? [from, to] : [from]).flatMap((id) => this.#latest.get(id) ?? []);
+    const [key = -1, newer] = keys.sort((left, right) => left - right);
+    const record = this.#records.get(key);
+    if (record === undefined) return;
+    if (newer !== undefined) this.#delete(newer);
+    this.#latest.delete(from);
+    this.#latest.set(to, key);
+    this.put({ ...record, finding: { ...record.finding, id: to } }, true);
+  }
+
   /** Records a period without a monitor. Without a start, the history begins at `end`. */
   addGap(start: number | null, end: number): void {
     if (start === null) this.#completeSince = end;
@@ -82,12 +101,9 @@ export class IncidentStore {
   prune(now: number): void {
     const expiry = now - this.#limits.ageMs;
     for (const key of this.#closed) {
-      const [record, end] = [this.#records.get(key), this.#getEnd(key)];
-      if (record === undefined || (end >= expiry && this.#fits(this.#records.size, this.#chars))) break;
-      this.#records.delete(key);
-      this.#closed.delete(key);
-      if (this.#latest.get(record.finding.id) === key) this.#latest.delete(record.finding.id);
-      this.#chars -= countChars(record);
+      const end = this.#getEnd(key);
+      if (end >= expiry && this.#fits(this.#records.size, this.#chars)) break;
+      this.#delete(key);
       this.#noteDrop(Math.min(end, now));
     }
     for (const { end } of this.#gaps) {
@@ -118,6 +134,15 @@ export class IncidentStore {
       gaps: this.#gaps,
       incidents,
     };
+  }
+
+  #delete(key: IncidentKey): void {
+    const record = this.#records.get(key);
+    if (record === undefined) return;
+    this.#records.delete(key);
+    this.#closed.delete(key);
+    if (this.#latest.get(record.finding.id) === key) this.#latest.delete(record.finding.id);
+    this.#chars -= countChars(record);
   }
 
   #fits(incidents: number, chars: number): boolean {

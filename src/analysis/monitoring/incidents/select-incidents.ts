@@ -2,7 +2,7 @@
 
 import { selectTransitStatuses } from "#analysis/status/selected-findings";
 import type { Incident, IncidentList } from "#analysis/topology/incidents";
-import { concernsTenants, concernsZones, isPartOf } from "#analysis/topology/incidents";
+import { concernsTenants, concernsZones, namesTenant } from "#analysis/topology/incidents";
 import { requireKnownNames } from "#core/util/known-names";
 import { ProblemError } from "#core/util/problem";
 import { selectDomains } from "#deployment/scope/select-domains";
@@ -29,24 +29,29 @@ export function selectIncidents(
     requireKnownNames("zone", zones, known);
   }
   const isInZones = (incident: Incident) => zones.length === 0 || concernsZones(incident, zones);
-  const current = new Set(switches.flatMap((name) => listCurrentTenants(report, name, incidents)));
+  const related = new Set(switches.flatMap((name) => listRelatedTenants(report, name, incidents)));
   const isOfTenants = (incident: Incident) =>
-    switches.length === 0 || concernsTenants(incident, switches, current);
+    switches.length === 0 || concernsTenants(incident, switches, related);
   return { completeSince, gaps, incidents: incidents.filter(isInZones).filter(isOfTenants).map(toIncident) };
 }
 
-/** Lists the tenants that `status --switch` shows for a name, such as the other switches of its routers. */
-function listCurrentTenants(
+/** Lists the tenants that `status --switch` shows for a name, such as the other switches of its routers, and its shared transit. */
+function listRelatedTenants(
   { deployment, health }: MonitorReport,
   name: string,
   incidents: readonly IncidentRecord[],
 ): string[] {
   try {
     const selected = selectDomains(deployment, { switches: [name] });
-    return selectTransitStatuses(selected, health.tenants).map((tenant) => tenant.name);
+    return selectTransitStatuses(selected, health.tenants).flatMap((tenant) => [
+      tenant.name,
+      tenant.transit ?? tenant.name,
+    ]);
   } catch (error) {
-    const isRecorded = incidents.some(({ tenants }) => tenants.some((own) => isPartOf(own, name)));
-    if (error instanceof ProblemError && isRecorded) return [];
-    throw error;
+    const recorded = incidents.filter((incident) => namesTenant(incident, name));
+    if (!(error instanceof ProblemError) || recorded.length === 0) throw error;
+    return recorded.flatMap(({ tenants, sharedTransits = [] }) =>
+      tenants.includes(name) ? sharedTransits : [],
+    );
   }
 }

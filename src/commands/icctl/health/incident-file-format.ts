@@ -1,5 +1,5 @@
 /** The formats of the files in which a monitor keeps its history; see FILES in ovn-icctl-monitor(8). */
-import type { IncidentRecord, StoredHistory } from "#analysis/monitoring/index";
+import type { IncidentRecord, RecordedTenant, StoredHistory } from "#analysis/monitoring/index";
 import { HISTORY_LIMITS } from "#analysis/monitoring/index";
 import type { PathSet } from "#analysis/paths/paths";
 import type { MonitorGap } from "#analysis/topology/incidents";
@@ -24,6 +24,7 @@ export interface Heartbeat {
   readonly zoneRows?: readonly string[];
 }
 
+const TEXT = is.required(is.string);
 const NAMES = is.required(is.array(is.string));
 const INCIDENT = is.object<IncidentRecord>({
   finding: is.required(
@@ -31,12 +32,13 @@ const INCIDENT = is.object<IncidentRecord>({
       id: is.name,
       code: is.name,
       severity: is.required(is.oneOf(...SEVERITIES)),
-      text: is.required(is.string),
+      text: TEXT,
     }),
   ),
   zone: is.required(is.nullable(is.string)),
   zones: NAMES,
   tenants: NAMES,
+  sharedTransits: is.array(is.string),
   isTenantFault: is.required(is.boolean),
   start: is.required(TIME),
   startedAfter: is.nullable(TIME),
@@ -48,6 +50,9 @@ const INCIDENT = is.object<IncidentRecord>({
     code: is.name,
     zones: NAMES,
     transits: NAMES,
+    tenants: is.array(
+      is.object<RecordedTenant>({ transit: TEXT, tenantName: TEXT, zone: TEXT, router: TEXT }),
+    ),
     paths: is.required(is.array(is.object<PathSet>({ sources: NETWORKS, destinations: NETWORKS }))),
     causes: NAMES,
     since: is.required(is.nullable(TIME)),

@@ -1,5 +1,6 @@
 /** Tests why the incidents of a real analysis end, and which tenants they concern. */
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import type { IncidentRecord } from "#analysis/monitoring/index";
 import { buildMonitorTopology, selectIncidents } from "#analysis/monitoring/index";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
@@ -61,10 +62,42 @@ test("a loss whose network is deleted is retired", () => {
 });
 
 test("a loss is not repaired if another rule takes over", () => {
-  const { change } = follow();
+  const { change, select } = follow();
+  const start = new Date().toISOString();
+  for (const match of ["ip4", "ip", "ip4"]) {
+    expect(change(buildTenants(dropTraffic(2, match)))).toEqual(["open IC0655"]);
+    expect(select()).toMatchObject([{ start, end: null, count: 1 }]);
+  }
+  expect(change(buildTenants())).toEqual(["repaired IC0655"]);
+});
+
+test("a loss that had two explanations for a while has one incident afterwards", () => {
+  const { change, select } = follow();
+  const dropInPeer: FixtureMutation = (fixture) =>
+    fixture
+      .add("az2.nb", "Logical_Router_Policy", { _uuid: "drop", priority: 9, match: "ip4", action: "drop" })
+      .set("az2.nb", "Logical_Router", "t2-lr2", { policies: ["drop"] });
   change(buildTenants(dropTraffic(2)));
-  expect(change(buildTenants(dropTraffic(2, "ip")))).toEqual(["open IC0655"]);
-  expect(change(buildTenants())).toEqual(["repaired IC0655", "repaired IC0655"]);
+  const incidents = select();
+  change(buildTenants(dropTraffic(2), dropInPeer));
+  expect(select()).toHaveLength(2);
+  change(buildTenants(dropTraffic(2)));
+  expect(select()).toEqual(incidents);
+});
+
+test("a transit does not select another whose name starts with its own", () => {
+  const { follower, history, change } = follow();
+  change(buildTenants(dropTraffic(2)));
+  const stored = history.list();
+  const count = (name: string, members: Partial<IncidentRecord>) => {
+    const incidents = stored.incidents.map((incident) => ({ ...incident, ...members }));
+    const selection = { zones: [], switches: [name] };
+    return selectIncidents(follower.report, { ...stored, incidents }, selection).incidents.length;
+  };
+  expect(count("ts1", { tenants: ["ts1/b"] })).toBe(0);
+  expect(count("ts1", { tenants: ["ts1/b"], sharedTransits: ["ts1"] })).toBe(1);
+  expect(() => count("a", { tenants: ["a/b"] })).toThrow();
+  expect(() => count("a/b", { tenants: ["a"] })).toThrow();
 });
 
 test("an unreadable zone ends no incident, and is a cause with a time", () => {
