@@ -14,10 +14,10 @@ import { basename, join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { runDeployment } from "./deployment/session.ts";
 import type { ControllerVariant } from "./sync/controller-process.ts";
-import { findNativeVariants, nodeVariant, variantFromPath, withRelays } from "./sync/controller-process.ts";
+import { findNativeVariants, nodeVariant, shareSchemas, variantFromPath, withRelays } from "./sync/controller-process.ts";
 import type { MetricRow } from "./sync/report.ts";
 import { describeMachine, formatTable, summarize } from "./sync/report.ts";
-import type { SessionResult } from "./sync/session.ts";
+import type { RunResult } from "./sync/session.ts";
 import { findUpstreamDirectories } from "./upstream.ts";
 
 /** The benchmark results for one deployment size (number of zones). */
@@ -50,19 +50,19 @@ const machine = describeMachine();
 const ownControllers = [nodeVariant(), ...findNativeVariants()];
 const results: DeploymentResult[] = [];
 if (values.full) {
-  const all = [
+  const all = shareSchemas([
     ...ownControllers,
     ...findUpstreamDirectories().map((directory) => variantFromPath(join(directory, "ovn-ic"))),
-  ];
+  ]);
   await measure(4, all);
   await measure(16, all);
   await measure(50, [...ownControllers, ...withRelayVariants(5)]);
 } else {
-  const all = [
+  const all = shareSchemas([
     ...(values.quick ? ownControllers.slice(-1) : ownControllers),
     ...withRelayVariants(Number(values.relays)),
     ...(values.alone ? [] : values.against.map(selectVariant)),
-  ];
+  ]);
   for (const zones of values.zones.split(",")) await measure(Number(zones), all);
 }
 console.log(values.json ? JSON.stringify({ machine, results }) : `\n${machine}`);
@@ -83,7 +83,7 @@ function withRelayVariants(relays: number): ControllerVariant[] {
 
 async function measure(zones: number, variants: readonly ControllerVariant[]): Promise<void> {
   const routes = Number(values.routes);
-  const runs: SessionResult[][] = variants.map(() => []);
+  const runs: RunResult[][] = variants.map(() => []);
   const faults: string[] = [];
   for (let run = 1; run <= Number(values.runs); run++)
     for (const [i, variant] of variants.entries()) {

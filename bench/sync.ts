@@ -2,31 +2,39 @@
  * Compares the controller with OVN's ovn-ic, or with another checkout, on real databases.
  *
  *     npm run bench -- sync [--routes=N | --scenario=NAME | NAME]... [--against=PATH]... [--alone] [--rbac]
- *       [--steps=NAME,...] [--runs=N] [--limit=SECONDS] [--profile=DIRECTORY] [--full] [--json]
+ *       [--steps=NAME,...] [--runs=N] [--limit=SECONDS] [--profile=DIRECTORY] [--probe] [--full] [--json]
  *
  * Runs are interleaved, and each run starts from fresh copies of the same four databases. The benchmark exits
  * with status 1 if the controllers wrote different rows. Each change is timed from its commit request until
  * its effect appears in another database. CPU time and memory use are read from the kernel.
  *
  * By default, only the small scenarios are run. Use `--full` to run all scenarios. PATH is either an ovn-ic
- * executable or the root directory of a built checkout. It defaults to the system's ovn-ic.
+ * executable or the root directory of a built checkout. It defaults to the system's ovn-ic. All controllers
+ * get the newest of their schemas.
+ *
+ * The scenario `cloud` makes the ordinary changes of a cloud. It also runs `gateway`, and ends with a summary of both.
+ *
+ * `--probe` also measures the event loop of this checkout. It slows the controller down, so ignore the ratios of that run.
  *
  * With `--rbac`, the controller is compared with itself instead. Both variants connect to the IC databases
  * over TLS, and only one of them is restricted by RBAC.
  */
 import { execFileSync } from "node:child_process";
 import { parseArgs } from "node:util";
-import type { ControllerVariant } from "./sync/controller-process.ts";
-import { findNativeVariants, nodeVariant, variantFromPath } from "./sync/controller-process.ts";
-import { DatabaseTemplate } from "./sync/databases.ts";
+import { summarizeCloud } from "./sync/cloud-summary.ts";
+import {
+  findNativeVariants,
+  nodeVariant,
+  shareSchemas,
+  variantFromPath,
+  withRuntimeProbe,
+} from "./sync/controller-process.ts";
+import type { ScenarioResult } from "./sync/measure-scenario.ts";
+import { measureScenario } from "./sync/measure-scenario.ts";
 import { createRbacVariants } from "./sync/rbac.ts";
-import type { MetricRow } from "./sync/report.ts";
-import { describeMachine, formatTable, summarize } from "./sync/report.ts";
+import { describeMachine, formatTable } from "./sync/report.ts";
 import type { SyncScenario } from "./sync/scenarios.ts";
-import { createRouteScenario, SCENARIOS } from "./sync/scenarios.ts";
-import type { SessionResult } from "./sync/session.ts";
-import { runSession } from "./sync/session.ts";
-import { STEPS } from "./sync/steps.ts";
+import { CLOUD_SCENARIO, createRouteScenario, GATEWAY_SCENARIO, SCENARIOS } from "./sync/scenarios.ts";
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -40,6 +48,7 @@ const { values, positionals } = parseArgs({
     steps: { type: "string" },
     limit: { type: "string", default: "300" },
     profile: { type: "string" },
+    probe: { type: "boolean", default: false },
     full: { type: "boolean", default: false },
     json: { type: "boolean", default: false },
   },
@@ -47,12 +56,8 @@ const { values, positionals } = parseArgs({
 
 const scenarioNames = [...values.scenario, ...positionals];
 
-interface ScenarioResult {
-  readonly scenario: string;
-  readonly title: string;
-  readonly rows: readonly MetricRow[];
-  /** Error messages of failed runs. */
-  readonly faults: readonly string[];
+function isStepSelected(step: string): boolean {
+  return values.steps?.split(",").includes(step) ?? true;
 }
 
 function selectScenarios(): SyncScenario[] {
@@ -66,99 +71,44 @@ function selectScenarios(): SyncScenario[] {
   const counted = values.routes
     .flatMap((text) => text.split(","))
     .map((text) => createRouteScenario(Number(text)));
-  const some = [...named, ...counted];
+  // The last rows of the cloud's summary need a zone with more remote ports.
+  const needsGateway = named.includes(CLOUD_SCENARIO) && GATEWAY_SCENARIO.steps.some(isStepSelected);
+  const some = [...new Set([...named, ...(needsGateway ? [GATEWAY_SCENARIO] : []), ...counted])];
   return some.length > 0 ? some : SCENARIOS.filter(({ large }) => values.full || !large);
 }
 
-/** Returns whether the scenario was selected on the command line. */
-function isSelected(scenario: SyncScenario): boolean {
-  return scenarioNames.includes(scenario.name) || values.routes.length > 0;
+/** Runs a scenario with the steps and the number of runs that the command line selects. */
+function measure(scenario: SyncScenario): Promise<ScenarioResult> {
+  const steps = scenario.steps.filter(isStepSelected);
+  const runs = Number(values.runs ?? (scenario.large ? (scenario.primary ? 2 : 1) : 3));
+  // The first `--against` program runs in every scenario, and the others only in primary or selected ones.
+  const isSelected = scenarioNames.length > 0 || values.routes.length > 0;
+  const omitted = scenario.primary || isSelected ? 0 : Math.max(0, others.length - 1);
+  const measured = variants.slice(0, variants.length - omitted);
+  return measureScenario({ ...scenario, steps }, measured, runs, Number(values.limit) * 1000);
 }
 
-async function measure(
-  scenario: SyncScenario,
-  variants: readonly ControllerVariant[],
-): Promise<ScenarioResult> {
-  const results: SessionResult[][] = variants.map(() => []);
-  const wanted = values.steps?.split(",");
-  const names = scenario.steps.filter((name) => wanted?.includes(name) !== false);
-  const steps = Object.fromEntries(names.map((name) => [name, STEPS[name]]));
-  const templates = new Map<string, DatabaseTemplate>();
-  try {
-    for (const { schemas } of variants) {
-      if (!templates.has(schemas))
-        templates.set(schemas, await DatabaseTemplate.make(scenario.dataset, schemas));
-    }
-    // The index of the first `--against` program. This program runs in every scenario, whereas later programs
-    // run only in primary or explicitly selected scenarios.
-    const first = variants.length - values.against.length;
-    const runs = Number(values.runs ?? (scenario.large ? (scenario.primary ? 2 : 1) : 3));
-    for (let run = 0; run < runs; run++) {
-      for (const [i, variant] of variants.entries()) {
-        if (i > first && !scenario.primary && !isSelected(scenario)) continue;
-        const template = templates.get(variant.schemas);
-        if (template === undefined) continue;
-        const limit = Number(values.limit) * 1000;
-        process.stderr.write(`${scenario.name}, run ${run + 1}: ${variant.name}\n`);
-        results[i]?.push(await runSession(variant, template, scenario.dataset, steps, limit));
-      }
-    }
-  } finally {
-    for (const template of templates.values()) template.remove();
-  }
-  return {
-    scenario: scenario.name,
-    title: describeScenario(scenario),
-    rows: summarize(results),
-    faults: variants.flatMap(({ name }, i) => listRunErrors(name, results[i] ?? [], results[0] ?? [])),
-  };
-}
-
-function listRunErrors(
-  name: string,
-  runs: readonly SessionResult[],
-  first: readonly SessionResult[],
-): string[] {
-  const expected = first.find(({ failure }) => failure === null)?.digest ?? "";
-  return runs.flatMap(({ failure, digest }) => {
-    if (failure !== null) return [`${name}: ${failure}`];
-    return digest === expected ? [] : [`${name} wrote different rows:\n${digest}\nexpected:\n${expected}`];
-  });
-}
-
-function describeScenario({ name, dataset }: SyncScenario): string {
-  const { switches, attached, otherZones, portsPerZone, unrelated } = dataset;
-  const zones =
-    otherZones > 1 || portsPerZone > 1
-      ? [`${otherZones} other zone${otherZones === 1 ? "" : "s"} with ${portsPerZone} ports on each`]
-      : [];
-  const unrelatedPorts = unrelated > 0 ? [`${unrelated} unrelated ports with bindings`] : [];
-  const loadBalancers =
-    dataset.loadBalancers === undefined ? [] : [`${dataset.loadBalancers} load balancers`];
-  const all = `${switches} switch${switches === 1 ? "" : "es"}`;
-  const own = attached === switches ? all : `${all}, attached to ${attached}`;
-  return [`${name}: ${dataset.routes} routes on ${own}`, ...zones, ...unrelatedPorts, ...loadBalancers].join(
-    "; ",
-  );
-}
-
-const ownVariant = nodeVariant(undefined, undefined, values.profile);
+const checkout = nodeVariant(undefined, undefined, values.profile);
+const ownVariant = values.probe ? withRuntimeProbe(checkout) : checkout;
+const others = values.rbac || values.alone ? [] : values.against.map(variantFromPath);
 const variants = values.rbac
   ? await createRbacVariants(ownVariant)
-  : [ownVariant, ...findNativeVariants(), ...(values.alone ? [] : values.against.map(variantFromPath))];
+  : shareSchemas([ownVariant, ...findNativeVariants(), ...others]);
 const names = variants.map(({ name }) => name);
 const results: ScenarioResult[] = [];
 for (const scenario of selectScenarios()) {
-  const result = await measure(scenario, variants);
+  const result = await measure(scenario);
   results.push(result);
   if (values.json) continue;
   console.log(`\n### ${result.title}\n`);
   console.log(formatTable(names, result.rows));
   for (const fault of result.faults) console.log(`\nError: ${fault}`);
 }
+const cloud = summarizeCloud(results);
+if (!values.json && cloud.length > 0) console.log(`\n### Summary of a cloud\n\n${formatTable(names, cloud)}`);
 const versions = variants.map((variant) => variant.version());
 const machine = describeMachine();
 const server = execFileSync("ovsdb-server", ["--version"], { encoding: "utf8" }).split("\n")[0];
-if (values.json) console.log(JSON.stringify({ machine, names, versions, server, results }));
+if (values.json) console.log(JSON.stringify({ machine, names, versions, server, results, cloud }));
 else console.log(`\n${[machine, server, ...versions].join("; ")}`);
 if (results.some(({ faults }) => faults.length > 0)) process.exitCode = 1;

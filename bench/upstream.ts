@@ -10,17 +10,18 @@ export interface Program {
 }
 
 /**
- * Returns the program at `path`. A program from another Debian release is started through that release's
- * dynamic loader.
+ * Returns the program at `path`. A program in `TREE/usr/bin` has the schemas in `TREE/usr/share/ovn`. One from
+ * another Debian release is started through that release's dynamic loader.
  */
 export function programAt(path: string): Program {
   const tree = dirname(dirname(dirname(resolve(path))));
   const library = join(tree, "usr/lib/x86_64-linux-gnu");
   const loader = join(library, "ld-linux-x86-64.so.2");
-  if (tree === "/" || !existsSync(loader)) return { words: [path], schemas: "/usr/share/ovn" };
+  const schemas = join(tree, "usr/share/ovn");
+  const hasLoader = tree !== "/" && existsSync(loader);
   return {
-    words: [loader, "--inhibit-cache", "--library-path", library, path],
-    schemas: join(tree, "usr/share/ovn"),
+    words: hasLoader ? [loader, "--inhibit-cache", "--library-path", library, path] : [path],
+    schemas: existsSync(schemas) ? schemas : "/usr/share/ovn",
   };
 }
 

@@ -9,7 +9,7 @@ import { ControllerProcess } from "../sync/controller-process.ts";
 import { readCpuTimeMs } from "../sync/cpu.ts";
 import { ResponsivenessProbe } from "../sync/responsiveness.ts";
 import { RowCounter, StepTimeoutError } from "../sync/row-counter.ts";
-import type { Sample, SessionResult } from "../sync/session.ts";
+import type { RunResult, Sample } from "../sync/session.ts";
 import type { DeploymentZone } from "./zones.ts";
 import { addRoute, BenchDeployment, deleteGateway, getGatewayName, restoreGateway } from "./zones.ts";
 
@@ -29,7 +29,7 @@ export interface DeploymentSize {
 export async function runDeployment(
   variant: ControllerVariant,
   size: DeploymentSize,
-): Promise<SessionResult> {
+): Promise<RunResult> {
   const deployment = await BenchDeployment.start(size.zones, size.routes, variant.schemas, variant.relays);
   if (size.nice)
     for (const { servers } of deployment.zones)
@@ -37,10 +37,10 @@ export async function runDeployment(
   const session = new DeploymentSession(size.nice ? withLowPriority(variant) : variant, deployment, size);
   try {
     await session.run();
-    return { samples: session.samples, digest: "", failure: null };
+    return { samples: session.samples, failure: null };
   } catch (error) {
     if (!(error instanceof StepTimeoutError)) throw error;
-    return { samples: session.samples, digest: "", failure: error.message };
+    return { samples: session.samples, failure: error.message };
   } finally {
     await session.stop();
     await deployment.stop();

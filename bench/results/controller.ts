@@ -3,11 +3,10 @@ import { CHANGES, measureConvergence } from "../convergence/session.ts";
 import type { ControllerVariant } from "../sync/controller-process.ts";
 import { DatabaseTemplate } from "../sync/databases.ts";
 import type { Dataset } from "../sync/dataset.ts";
+import { measureScenario } from "../sync/measure-scenario.ts";
 import type { MetricRow } from "../sync/report.ts";
 import { createConvergenceDataset, createRouteScenario } from "../sync/scenarios.ts";
 import type { Sample } from "../sync/session.ts";
-import { runSession } from "../sync/session.ts";
-import { STEPS } from "../sync/steps.ts";
 import {
   CONTROLLERS,
   formatComparison,
@@ -21,16 +20,10 @@ const STEP_TIMEOUT_MS = 120_000;
 
 /** Measures the controllers without ovn-northd, and returns the section's text. */
 export async function reportController(routes: number, runs: number): Promise<string> {
-  const { dataset } = createRouteScenario(routes);
-  const digests = new Set<string>();
-  const rows = await measureControllers(dataset, runs, async (variant, template) => {
-    const result = await runSession(variant, template, dataset, { route: STEPS.route }, STEP_TIMEOUT_MS);
-    if (result.failure !== null) throw new Error(`${variant.name}: ${result.failure}`);
-    digests.add(result.digest);
-    if (digests.size > 1)
-      throw new Error(`${variant.name} wrote different rows:\n${[...digests].join("\n\n")}`);
-    return result.samples;
-  });
+  const scenario = createRouteScenario(routes);
+  const { dataset } = scenario;
+  const { rows, faults } = await measureScenario({ ...scenario, steps: ["route"] }, CONTROLLERS, runs, STEP_TIMEOUT_MS);
+  if (faults.length > 0) throw new Error(faults.join("\n"));
   const table = formatMetrics(rows, {
     "cold start": "Cold start",
     "cold start, CPU": "CPU time of the cold start",

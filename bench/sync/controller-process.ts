@@ -5,7 +5,7 @@ import { closeSync, existsSync, mkdtempSync, openSync, readFileSync, rmSync, sta
 import { basename, join, resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { programAt } from "../upstream.ts";
-import { readCpuTimeMs } from "./cpu.ts";
+import { isRunnable, readCpuTimeMs } from "./cpu.ts";
 import type { Servers } from "./databases.ts";
 import type { Dataset } from "./dataset.ts";
 import { readMemory } from "./memory.ts";
@@ -69,9 +69,29 @@ export function nodeVariant(checkout = root, name = NODE_VARIANT_NAME, profiles?
     command: (servers, directory) => ({
       program: process.execPath,
       args: [...profiling, script, ...daemonOptions(directory), ...remoteOptions(servers)],
+    }),
+  };
+}
+
+/** Returns a Node.js variant with the runtime probe preloaded. The probe slows the controller down. */
+export function withRuntimeProbe(variant: ControllerVariant): ControllerVariant {
+  return {
+    ...variant,
+    command: (servers, directory) => ({
+      ...variant.command(servers, directory),
       env: { NODE_OPTIONS: RuntimeProbe.nodeOptions(root), OVN_IC_BENCH_PROBE: RuntimeProbe.file(directory) },
     }),
   };
+}
+
+/** Gives all variants the newest of their schemas, because the size of a row affects the servers' speed. */
+export function shareSchemas(variants: readonly ControllerVariant[]): ControllerVariant[] {
+  const readVersion = (directory: string): string =>
+    JSON.parse(readFileSync(join(directory, "ovn-nb.ovsschema"), "utf8")).version;
+  const [schemas = ""] = variants
+    .map((variant) => variant.schemas)
+    .sort((left, right) => readVersion(right).localeCompare(readVersion(left), "en", { numeric: true }));
+  return variants.map((variant) => ({ ...variant, schemas }));
 }
 
 /**
@@ -207,14 +227,18 @@ export class ControllerProcess {
     return readMemory(this.pid);
   }
 
-  /** Waits until the process is idle for one interval. */
-  async waitUntilIdle(): Promise<void> {
+  /** Waits until the process, and the servers with the given process IDs, are idle for one interval. */
+  async waitUntilIdle(serverPids: readonly number[] = [], windowMs = IDLE_WINDOW_MS): Promise<void> {
     const deadline = performance.now() + IDLE_TIMEOUT_MS;
-    for (let before = this.cpu; performance.now() < deadline; ) {
-      await delay(IDLE_WINDOW_MS);
+    const pids = [this.pid, ...serverPids];
+    for (let before = pids.map(readCpuTimeMs); performance.now() < deadline; ) {
+      await delay(windowMs);
       this.check();
-      const now = this.cpu;
-      if (now - before < this.#quietCpu) return;
+      const now = pids.map(readCpuTimeMs);
+      const quietCpu = (this.#quietCpu * windowMs) / IDLE_WINDOW_MS;
+      const isQuiet = now.every((cpu, i) => cpu - (before[i] ?? 0) < quietCpu);
+      // On a busy machine, a process can have work without getting CPU time.
+      if (isQuiet && !pids.some(isRunnable)) return;
       before = now;
     }
     throw new StepTimeoutError(`the controller is still busy after ${IDLE_TIMEOUT_MS / 1000} s`);

@@ -1,3 +1,4 @@
+import { readFileSync } from "node:fs";
 import koffi from "koffi";
 
 const libc = koffi.load(null);
@@ -15,4 +16,9 @@ export function readCpuTimeMs(pid: number): number {
   if (getCpuClockId(pid, clock) !== 0 || readClock(clock[0], time) !== 0)
     throw new Error(`no process ${pid}`);
   return Number(time[0]) * 1e3 + Number(time[1]) / 1e6;
+}
+
+/** Checks whether a process's main thread is running, or waiting for a CPU or the disk. */
+export function isRunnable(pid: number): boolean {
+  return /^State:\s+[RD]/m.test(readFileSync(`/proc/${pid}/status`, "latin1"));
 }

@@ -75,6 +75,8 @@ const ROW_KINDS = [
   "ownRoute",
   "loadBalancer",
   "loadBalancerGroup",
+  "addedRoute",
+  "addedRouter",
 ] as const;
 
 /** Returns the UUID of the n-th object of the given kind. */
@@ -341,4 +343,9 @@ export function countLearnableRoutes({ routes, switches, attached }: Dataset): n
 /** Returns the number of routes that the zone advertises: each router's network and static routes. */
 export function countAdvertisableRoutes({ attached, ownRoutes }: Dataset): number {
   return attached * (1 + ownRoutes);
+}
+
+/** Returns the number of ports that the other zones have on all transit switches. */
+export function countRemotePorts({ switches, otherZones, portsPerZone }: Dataset): number {
+  return switches * otherZones * portsPerZone;
 }

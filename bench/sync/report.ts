@@ -29,6 +29,16 @@ export function summarize(results: readonly (readonly Pick<SessionResult, "sampl
   }));
 }
 
+/** Returns the rows whose metrics are keys of `labels`, in the order of `labels` and with the labels as their names. */
+export function selectRows(
+  rows: readonly MetricRow[],
+  labels: Readonly<Record<string, string>>,
+): MetricRow[] {
+  return Object.entries(labels).flatMap(([metric, label]) =>
+    rows.filter((row) => row.metric === metric).map((row) => ({ ...row, metric: label })),
+  );
+}
+
 function summarizeMetric(samples: readonly Sample[], metric: string): MetricSummary | null {
   return summarizeValues(samples.filter((sample) => sample.metric === metric).map(({ value }) => value));
 }

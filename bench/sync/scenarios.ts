@@ -17,7 +17,7 @@ export interface SyncScenario {
   readonly primary: boolean;
 }
 
-const PRIMARY_SCENARIOS = ["R=1000", "R=100000", "ten-of-1000", "unrelated"];
+const PRIMARY_SCENARIOS = ["R=1000", "R=100000", "ten-of-1000", "unrelated", "cloud", "gateway"];
 const ROUTES_PER_ROUTER = 100;
 const CONVERGENCE_ROUTERS = 20;
 const ALL_STEPS: readonly StepName[] = ["route", "network", "filter", "bursts", "warm"];
@@ -59,16 +59,38 @@ export function createConvergenceDataset(routes: number, aggregates: boolean): D
   return { ...topology, routes: aggregates ? switches : routes, aggregates };
 }
 
+/** The ordinary changes of a cloud. */
+export const CLOUD_SCENARIO = defineScenario(
+  "cloud",
+  { switches: 200, routes: 10_000, ownRoutes: 5, otherZones: 5, unrelated: 10_000, remoteBindings: true },
+  [
+    "route",
+    "own-route",
+    "remote-port",
+    "switch",
+    "local-failover",
+    "vm-port",
+    "router",
+    "hypervisor",
+    "local-port",
+  ],
+  false,
+);
+
+/** 10,000 remote ports on one gateway. */
+export const GATEWAY_SCENARIO = defineScenario(
+  "gateway",
+  { switches: 10, routes: 100, portsPerZone: 1000, remoteBindings: true },
+  ["gateway", "failover"],
+  false,
+);
+
 export const SCENARIOS: readonly SyncScenario[] = [
   createRouteScenario(1000),
   createRouteScenario(10_000),
   defineScenario("many-per-router", { switches: 10, routes: 10_000 }, ["route"], false),
-  defineScenario(
-    "gateway",
-    { switches: 10, routes: 100, portsPerZone: 1000, remoteBindings: true },
-    ["gateway"],
-    false,
-  ),
+  CLOUD_SCENARIO,
+  GATEWAY_SCENARIO,
   defineScenario("zones", { switches: 1, routes: 1000, otherZones: 50, portsPerZone: 100 }, ["route"], false),
   ...[300, 3000].map((loadBalancers) =>
     defineScenario(`LB=${loadBalancers}`, { routes: 1000, loadBalancers }, ["route"], false),

@@ -1,6 +1,6 @@
 /**
  * Runs one controller on fresh copies of a dataset. After each change, the session waits until the controller
- * is idle, so that no measurement includes work left over from the previous change.
+ * and the servers are idle, so that no measurement includes work left over from the previous change.
  */
 import { callUnixctl } from "#daemon/unixctl-client";
 import type { ControllerVariant } from "./controller-process.ts";
@@ -9,7 +9,8 @@ import { readCpuTimeMs } from "./cpu.ts";
 import type { Clients, DatabaseTemplate, Servers } from "./databases.ts";
 import { closeAll, connectAll, stopAll } from "./databases.ts";
 import type { Dataset } from "./dataset.ts";
-import { countAdvertisableRoutes, countLearnableRoutes } from "./dataset.ts";
+import { countAdvertisableRoutes, countLearnableRoutes, countRemotePorts } from "./dataset.ts";
+import type { Digest } from "./digest.ts";
 import { digestDatabases } from "./digest.ts";
 import { ResponsivenessProbe } from "./responsiveness.ts";
 import type { RowCounters } from "./row-counter.ts";
@@ -33,16 +34,24 @@ export interface BenchSession {
   sample(metric: string, value: number, unit?: Sample["unit"]): void;
   /** Starts a new controller. The previous controller must already have been stopped. */
   start(): void;
+  /** Returns the CPU time of the four servers in milliseconds. */
+  readServerCpu(): number;
+  /** Waits until the controller and the servers have been idle for `windowMs`, by default for long enough to end a start. */
+  waitUntilIdle(windowMs?: number): Promise<void>;
 }
 
 export type BenchStep = (session: BenchSession) => Promise<void>;
 
-export interface SessionResult {
+/** The measurements of one run. */
+export interface RunResult {
   readonly samples: readonly Sample[];
-  /** The digest of the final database contents. */
-  readonly digest: string;
-  /** The reason why the session ended early, or null if it ran to completion. */
+  /** The reason why the run ended early, or null if it ran to completion. */
   readonly failure: string | null;
+}
+
+export interface SessionResult extends RunResult {
+  /** The digest of the final database contents. */
+  readonly digest: Digest;
 }
 
 /** Measures a cold start of the controller, and then runs the given steps. */
@@ -73,6 +82,8 @@ export async function runSession(
       start() {
         session.running = running = new ControllerProcess(variant, servers);
       },
+      readServerCpu: () => readServerCpuTimeMs(servers),
+      waitUntilIdle: (windowMs) => session.running.waitUntilIdle(listPids(servers), windowMs),
     };
     for (const [name, step] of Object.entries(steps)) {
       await step(session);
@@ -82,7 +93,7 @@ export async function runSession(
     return { samples, digest: await digestDatabases(clients), failure: null };
   } catch (error) {
     if (!(error instanceof StepTimeoutError)) throw error;
-    return { samples, digest: "", failure: error.message };
+    return { samples, digest: new Map(), failure: error.message };
   } finally {
     await running?.stop();
     await closeAll(clients);
@@ -90,8 +101,12 @@ export async function runSession(
   }
 }
 
+function listPids(servers: Servers): number[] {
+  return Object.values(servers).map(({ pid }) => pid);
+}
+
 function readServerCpuTimeMs(servers: Servers): number {
-  return Object.values(servers).reduce((sum, { pid }) => sum + readCpuTimeMs(pid), 0);
+  return listPids(servers).reduce((sum, pid) => sum + readCpuTimeMs(pid), 0);
 }
 
 async function coldStart(
@@ -102,7 +117,7 @@ async function coldStart(
   limit: number,
   sample: BenchSession["sample"],
 ): Promise<ControllerProcess> {
-  const { attached, switches, otherZones, portsPerZone } = dataset;
+  const remotePorts = countRemotePorts(dataset);
   const begin = performance.now();
   const serversBefore = readServerCpuTimeMs(servers);
   const running = new ControllerProcess(variant, servers);
@@ -111,15 +126,13 @@ async function coldStart(
     const reached = Promise.all([
       watches.learned.waitForCount(countLearnableRoutes(dataset), limit),
       watches.advertised.waitForCount(countAdvertisableRoutes(dataset), limit),
-      watches.remotePorts.waitForCount(switches * otherZones * portsPerZone, limit),
-      ...(dataset.remoteBindings
-        ? [watches.bound.waitForCount(attached + switches * otherZones * portsPerZone, limit)]
-        : []),
+      watches.remotePorts.waitForCount(remotePorts, limit),
+      ...(dataset.remoteBindings ? [watches.bound.waitForCount(dataset.attached + remotePorts, limit)] : []),
     ]);
     const ends = await Promise.race([reached, running.ended]);
     sample("cold start, longest status latency", await questions.end());
     sample("cold start", Math.max(...ends) - begin);
-    await running.waitUntilIdle();
+    await running.waitUntilIdle(listPids(servers));
   } catch (error) {
     await running.stop();
     throw error;

@@ -1,59 +1,26 @@
 /** The database changes that the benchmark makes after a controller has converged. */
 import type { Transaction } from "ovsdb-client-ts";
+import { CLOUD_STEPS } from "./cloud-steps.ts";
 import { commit } from "./databases.ts";
 import type { Dataset } from "./dataset.ts";
 import {
   countAdvertisableRoutes,
   countLearnableRoutes,
+  countRemotePorts,
   FILTERED_PREFIX,
   makeUuid,
   routeRow,
 } from "./dataset.ts";
-import type { BenchSession, BenchStep } from "./session.ts";
+import {
+  getRepeatCount,
+  measureOnce,
+  measureRepeatedly,
+  timeChange,
+  withRowCounter,
+} from "./measure-change.ts";
+import type { BenchStep } from "./session.ts";
 
-/** Large datasets get fewer repetitions, because OVN's ovn-ic takes seconds per change. */
-const getRepeatCount = ({ routes }: Dataset) => (routes > 20_000 ? 5 : 10);
 const BURST_SIZE = 1000;
-
-/** Makes a change, and returns the time from the commit request until the change takes effect. */
-async function timeChange(
-  session: BenchSession,
-  change: () => Promise<unknown>,
-  effect: () => Promise<number>,
-) {
-  const reached = effect();
-  // Avoid an unhandled rejection. The error is thrown when the promise is awaited below.
-  reached.catch(() => {});
-  const begin = performance.now();
-  await change();
-  const value = (await Promise.race([reached, session.running.ended])) - begin;
-  await session.running.waitUntilIdle();
-  return value;
-}
-
-/** Measures the latency and CPU time of one change. */
-async function measureOnce(
-  session: BenchSession,
-  metric: string,
-  change: () => Promise<unknown>,
-  effect: () => Promise<number>,
-): Promise<void> {
-  const before = session.running.cpu;
-  session.sample(metric, await timeChange(session, change, effect));
-  session.sample(`${metric}, CPU`, session.running.cpu - before);
-}
-
-/** Measures the latency and CPU time of repeated changes. */
-async function measureRepeatedly(
-  session: BenchSession,
-  metric: string,
-  once: (n: number) => Promise<number>,
-): Promise<void> {
-  const before = session.running.cpu;
-  const count = getRepeatCount(session.dataset);
-  for (let n = 0; n < count; n++) session.sample(metric, await once(n));
-  session.sample(`${metric}, CPU`, (session.running.cpu - before) / count);
-}
 
 /**
  * Returns the n-th additional route. The route is placed on a transit switch where the zone will learn it.
@@ -170,11 +137,45 @@ const bursts: BenchStep = async (session) => {
   );
 };
 
+/** Adds a gateway to the first remote zone. */
+function insertGateway(transaction: Transaction, name: string, ip: string): Transaction {
+  const encaps = [transaction.insert("Encap", { gateway_name: name, type: "geneve", ip } as never)];
+  const row = { name, availability_zone: makeUuid("zone", 0), hostname: name, encaps };
+  transaction.insert("Gateway", row as never);
+  return transaction;
+}
+
+/** Moves all ports of the first remote zone to a second gateway, as that zone's controller does in a failover. */
+const failover: BenchStep = async (session) => {
+  const { dataset, clients, watches, limit } = session;
+  const { sb, icSb } = clients;
+  const gateway = "standby-other0";
+  await timeChange(
+    session,
+    () => commit(insertGateway(icSb.transaction(), gateway, "10.253.0.1")),
+    () => watches.remoteChassis.waitForCount(dataset.otherZones + 1, limit),
+  );
+  const [chassis] = await sb.select("Chassis", { where: [["name", "==", gateway]], columns: ["_uuid"] });
+  await withRowCounter(sb, "Port_Binding", [["chassis", "==", String(chassis?._uuid)]], (moved) =>
+    measureOnce(
+      session,
+      "remote ports fail over",
+      () => {
+        const transaction = icSb.transaction();
+        const where = [["gateway", "==", "gateway-other0"]];
+        transaction.operation({ op: "update", table: "Port_Binding", where, row: { gateway } } as never);
+        return commit(transaction);
+      },
+      () => moved.waitForCount(dataset.switches * dataset.portsPerZone, limit),
+    ),
+  );
+};
+
 /** Removes and restores the gateway of the remote ports. */
 const gateway: BenchStep = async (session) => {
   const { dataset, clients, watches, limit } = session;
   const { icSb } = clients;
-  const remote = dataset.switches * dataset.otherZones * dataset.portsPerZone;
+  const remote = countRemotePorts(dataset);
   await measureOnce(
     session,
     "gateway down",
@@ -188,15 +189,7 @@ const gateway: BenchStep = async (session) => {
   await measureOnce(
     session,
     "gateway up",
-    () => {
-      const transaction = icSb.transaction();
-      const name = "gateway-other0";
-      const encap = { gateway_name: name, type: "geneve", ip: "10.255.0.0" };
-      const encaps = [transaction.insert("Encap", encap as never)];
-      const row = { name, availability_zone: makeUuid("zone", 0), hostname: name, encaps };
-      transaction.insert("Gateway", row as never, { uuid: makeUuid("gateway", 0) });
-      return commit(transaction);
-    },
+    () => commit(insertGateway(icSb.transaction(), "gateway-other0", "10.255.0.0")),
     () => watches.bound.waitForCount(dataset.attached + remote, limit),
   );
 };
@@ -221,7 +214,7 @@ const warmStart: BenchStep = async (session) => {
     session.running.ended,
   ]);
   session.sample("warm restart", (await reached) - begin);
-  await session.running.waitUntilIdle();
+  await session.waitUntilIdle();
   session.sample("warm restart, CPU", session.running.cpu);
   session.sample("warm restart, peak memory", session.running.memory.peak, "MiB");
   await timeChange(
@@ -238,7 +231,9 @@ export const STEPS = {
   filter,
   bursts,
   gateway,
+  failover,
   warm: warmStart,
+  ...CLOUD_STEPS,
 } as const satisfies Record<string, BenchStep>;
 
 export type StepName = keyof typeof STEPS;
