@@ -1,14 +1,17 @@
 /** Controllers monitor only the rows they need, regardless of database size. */
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { icSb } from "#core/schema/ic-sb";
 import { nb } from "#core/schema/nb";
 import { sb } from "#core/schema/sb";
 import { countTransactions, followTransactionLog } from "#test/harness/databases/transaction-log";
 import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
+import { listRejectionReasons } from "#test/harness/zones/fake-remote-zone";
 import type { TestController } from "#test/harness/zones/zones";
 import {
   attachToSwitch,
   listLearnedRoutes,
+  selectRows,
+  settle,
   startTwoZones,
   syncOnce,
   writeDatabase,
@@ -69,10 +72,10 @@ const TS1_PORTS = ["ts1-az1", "ts1-az2"];
 const MONITORED_PORTS = ["ls1-lr1", ...TS1_PORTS];
 
 describe("a controller", { timeout: 3 * WAIT_TIMEOUT_MS }, () => {
-  it("monitors transit switch ports and their peers, but not thousands of VM ports", async () => {
+  it("monitors the ports of transit switches and routers, but not thousands of VM ports", async () => {
     const deployment = await startTwoZones();
     const { sandbox, az1, settled } = deployment;
-    const bindings = [...TS1_PORTS, "cr-lr1-ts1", "lr1-ts1"].filter((name) =>
+    const bindings = [...MONITORED_PORTS, "cr-lr1-ts1", "lr1-ts1", "lr1-ls1"].filter((name) =>
       listPortNames(az1, "sb").includes(name),
     );
     await addUnrelatedPorts(deployment);
@@ -163,14 +166,14 @@ describe("a controller", { timeout: 3 * WAIT_TIMEOUT_MS }, () => {
     const server = sandbox.processes.get("az1/nb");
     await sandbox.processes.get("az1/northd")?.stop();
     server?.kill("SIGSTOP");
-    // When a new remote port appears, az1's controller queries the stalled NB server for a local port with
-    // the same name.
+    // ovn-northd could generate this name, so az1's controller queries the stalled NB server before it imports
+    // the port.
     await writeDatabase(icSb, sandbox.icSb, (transaction) => {
       const availability_zone = transaction.insert("Availability_Zone", { name: "az3" });
-      const port = { logical_port: "second", transit_switch: "ts1", tunnel_key: 1000 };
+      const port = { logical_port: "cr-second", transit_switch: "ts1", tunnel_key: 1000 };
       transaction.insert("Port_Binding", { ...port, availability_zone });
     });
-    const known = (zone: TestController) => zone.view.icSbIndexes.portByName.has("second");
+    const known = (zone: TestController) => zone.view.icSbIndexes.portByName.has("cr-second");
     await az1.waitUntil(() => known(az1) && !az1.settled, AbortSignal.timeout(WAIT_TIMEOUT_MS));
     await az2.waitUntil(() => known(az2) && az2.settled, AbortSignal.timeout(WAIT_TIMEOUT_MS));
     expect(az1.connections.nb.replica.conditionsAcknowledged("Logical_Switch_Port")).toBe(false);
@@ -182,13 +185,14 @@ describe("a controller", { timeout: 3 * WAIT_TIMEOUT_MS }, () => {
     await az2.waitUntil(isTold, AbortSignal.timeout(WAIT_TIMEOUT_MS));
     server?.kill("SIGCONT");
     await az1.waitUntil(() => az1.settled, AbortSignal.timeout(WAIT_TIMEOUT_MS));
-    expect(az1.view.nbIndexes.switchPortByName.get("second")?.type).toBe("remote");
+    expect(az1.view.nbIndexes.switchPortByName.get("cr-second")?.type).toBe("remote");
   });
 
-  it("does not delay a router's new transit port", async () => {
+  it("changes no port condition for a new local or remote port", async () => {
     const { sandbox, az1, settled } = await startTwoZones();
     await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);
     await settled();
+    const requests = [az1.connections.nb, az1.connections.sb].map(({ replica }) => vi.spyOn(replica, "setConditions"));
     const lacking = new Set<string>();
     const known = az1.waitUntil(() => {
       for (const table of az1.view.incompleteTables) lacking.add(table);
@@ -197,14 +201,15 @@ describe("a controller", { timeout: 3 * WAIT_TIMEOUT_MS }, () => {
     await attachToSwitch(sandbox, "az1", 1, "ts2");
     await known;
     expect([...lacking].filter((table) => table !== "icSb.Route")).toEqual([]);
+    await attachToSwitch(sandbox, "az2", 2, "ts2");
+    await settled();
+    expect(listPortNames(az1, "sb")).toEqual(expect.arrayContaining(["lr1-ts2", "ts2-az1", "ts2-az2"]));
+    const tables = requests.flatMap(({ mock }) => mock.calls.flatMap(([request]) => Object.keys(request)));
+    expect(tables.filter((table) => table === "Logical_Switch_Port" || table === "Port_Binding")).toEqual([]);
   });
 
   it("detects a local port that takes a former remote port's name", async () => {
-    const { sandbox, az1, settled, nbctl } = await startTwoZones();
-    // The controller added the port name to its monitor condition before the port existed. The name is
-    // removed the next time the monitor condition changes.
-    await nbctl("az1", "lsp-add", "ts1", "extra");
-    await settled();
+    const { sandbox, az1, settled } = await startTwoZones();
     // The zones may have raced for a tunnel key during setup.
     const { refused } = az1.scheduler.counters;
     await writeDatabase(nb, sandbox.azs.get("az1")?.nb ?? "", (transaction, replica) => {
@@ -215,8 +220,40 @@ describe("a controller", { timeout: 3 * WAIT_TIMEOUT_MS }, () => {
       transaction.mutate("Logical_Switch", ls1?._uuid ?? "", "ports", "insert", ports);
     });
     await settled();
-    expect(listPortNames(az1, "nb")).toEqual(["extra", ...MONITORED_PORTS]);
+    expect(listPortNames(az1, "nb")).toEqual(MONITORED_PORTS);
     expect(az1.view.nbIndexes.switchPortByName.get("ts1-az2")?.type).toBe("");
-    expect(az1.scheduler.counters.refused).toBe(refused);
+    expect(az1.scheduler.counters.refused).toBe(refused + 1);
+  });
+
+  it("imports thousands of ports after one rejection, although some have the names of local ports", async () => {
+    const deployment = await startTwoZones();
+    const { sandbox, az1, az2 } = deployment;
+    await Promise.all([az2.close(), sandbox.processes.get("az1/northd")?.stop()]);
+    const names = Array.from({ length: 2500 }, (_, n) => (n % 50 === 7 ? `vm${n}` : `remote${n}`));
+    const vms = names.filter((name) => name.startsWith("vm"));
+    await writeDatabase(nb, sandbox.azs.get("az1")?.nb ?? "", (transaction) => {
+      const ports = vms.map((name) => transaction.insert("Logical_Switch_Port", { name }));
+      transaction.insert("Logical_Switch", { name: "vms", ports });
+    });
+    const listLocalPorts = async () =>
+      (await selectRows(sandbox, "az1.nb", "Logical_Switch_Port", "type,name,_uuid,_version")).filter(([type]) => type !== "remote");
+    const before = await listLocalPorts();
+    const { refused } = az1.scheduler.counters;
+    await writeDatabase(icSb, sandbox.icSb, (transaction) => {
+      const availability_zone = transaction.insert("Availability_Zone", { name: "az3" });
+      // NB would accept the name of the router port.
+      for (const [n, logical_port] of [...names, "lr1-ls1"].entries())
+        transaction.insert("Port_Binding", { logical_port, transit_switch: "ts1", availability_zone, tunnel_key: 1000 + n });
+    });
+    await settle(sandbox, az1);
+    expect(az1.scheduler.counters.refused).toBe(refused + 1);
+    const imported = [...az1.view.nb.Logical_Switch_Port].filter(({ type }) => type === "remote");
+    expect(imported).toHaveLength(names.length - vms.length + 1);
+    expect(await listLocalPorts()).toEqual(before);
+    expect(listRejectionReasons(az1).filter((reason) => reason === "port-name-taken")).toHaveLength(vms.length + 1);
+
+    await deployment.nbctl("az1", "lsp-del", "vm7");
+    await settle(sandbox, az1);
+    expect(az1.view.nbIndexes.remotePortByName.has("vm7")).toBe(true);
   });
 });

@@ -52,34 +52,26 @@ describe("ports of other zones", { timeout: 2 * WAIT_TIMEOUT_MS }, () => {
     expect(await listRemotePorts(zones)).toEqual(["cr-lr1-taken", "cr-new", "lr1-taken", "ts1-az2"]);
   });
 
-  it("wait until a conflicting SB port is deleted", async () => {
+  it("wait until a generated SB port with their name is deleted, but not for a leftover", async () => {
     const zones = await startTwoZones();
     const az9 = await createFakeRemoteZone(zones.sandbox);
     await zones.sandbox.processes.get("az1/northd")?.stop();
-    await zones.nbctl("az1", "lsp-add", "ls1", "moves");
     const [datapath] = (await selectRows(zones.sandbox, "az1.sb", "Datapath_Binding", "_uuid")).flat();
-    await zones.sbctl(
-      "az1",
-      "create",
-      "Port_Binding",
-      "logical_port=moves",
-      `datapath=${datapath}`,
-      "tunnel_key=77",
-    );
-    await zones.nbctl("az1", "lsp-del", "moves");
-    await az9.port("moves", 30);
-    await settle(zones.sandbox, zones.az1, zones.az2);
-    expect(await listRemotePorts(zones)).toEqual(["ts1-az2"]);
-    expect(listRejectionReasons(zones.az1)).toEqual(["port-name-taken"]);
-    const bindings = await selectRows(zones.sandbox, "az1.sb", "Port_Binding", "logical_port,_uuid");
-    await zones.sbctl(
-      "az1",
-      "destroy",
-      "Port_Binding",
-      String(bindings.find(([name]) => name === "moves")?.[1]),
-    );
+    for (const [n, name] of ["mp-ls1-vm", "moves"].entries()) {
+      const columns = [`logical_port=${name}`, `datapath=${datapath}`, `tunnel_key=${77 + n}`];
+      await zones.sbctl("az1", "create", "Port_Binding", ...columns);
+      await az9.port(name, 30 + n);
+    }
     await settle(zones.sandbox, zones.az1, zones.az2);
     expect(await listRemotePorts(zones)).toEqual(["moves", "ts1-az2"]);
+    expect(listRejectionReasons(zones.az1)).toEqual(["port-name-taken"]);
+    await zones.sbctl("az1", "destroy", "Port_Binding", "mp-ls1-vm");
+    await settle(zones.sandbox, zones.az1, zones.az2);
+    expect(await listRemotePorts(zones)).toEqual(["moves", "mp-ls1-vm", "ts1-az2"]);
+    await zones.sandbox.processes.get("az1/northd")?.start();
+    await zones.settled();
+    const bindings = await selectRows(zones.sandbox, "az1.sb", "Port_Binding", "logical_port,type");
+    expect(bindings).toContainEqual(["moves", "remote"]);
   });
 
   it("are limited per zone, oldest first", async () => {

@@ -1,8 +1,7 @@
 // The monitor conditions: the rows that they select, and the changes after which they are computed again.
 import { expect, test } from "vitest";
-import type { DatabaseName, RowChange } from "#core/model/index";
-import type { ControllerView } from "#core/sync/plan/controller-view";
-import { getTableKey, listClauses } from "#core/sync/plan/index";
+import type { DatabaseName } from "#core/model/index";
+import { affectsCondition, ChangeBatch, getTableKey, listClauses } from "#core/sync/plan/index";
 import { CONTROLLER_RULES } from "#core/sync/reconcilers/index";
 import type { AnyEdit } from "#test/harness/memory/fixture-database";
 import { uuidToLabel } from "#test/harness/memory/fixture-database";
@@ -87,6 +86,13 @@ function listSelected({ view }: MemoryZone, table: string): string[] {
   return [...new Set(clauses.map(simplify))].sort();
 }
 
+/** Applies edits, and returns the tables whose conditions must be computed again. */
+function listOutdated(zone: MemoryZone, database: DatabaseName, edits: AnyEdit[]): string[] {
+  const batch = new ChangeBatch(database, zone.edit(database, edits).changes);
+  const outdated = CONTROLLER_RULES.conditions.filter((condition) => affectsCondition(condition, zone.view, batch));
+  return outdated.map(getTableKey).sort();
+}
+
 const LEARNS_SETS = { "ic-as-learn": "true" };
 const ADVERTISED_SETS = ["TRUE", "True", "true"].map((value) => `options includes ic-adv:${value}`);
 
@@ -130,8 +136,59 @@ test.each<[string, Record<string, string>, string[]]>([
   ["nb.Port_Group", LEARNS_SETS, ["name web"]],
   ["sb.Address_Set", {}, ADVERTISED_SETS],
   ["sb.Address_Set", LEARNS_SETS, ["name web_ip4", ...ADVERTISED_SETS]],
-])("%s with the zone options %j selects %j", (table, options, clauses) => {
-  expect(listSelected(createZone(options), table)).toEqual(clauses);
+])("in a single pass, %s with the zone options %j selects %j", (table, options, clauses) => {
+  const zone = createZone(options);
+  expect(zone.view.withContext({ mode: "once" }, () => listSelected(zone, table))).toEqual(clauses);
+});
+
+const addRemoteBinding = (name: string, key: number): AnyEdit => ({
+  insert: "Port_Binding",
+  row: { logical_port: name, transit_switch: "ts1", availability_zone: "az2", tunnel_key: key },
+});
+
+test.each([
+  ["nb.Logical_Switch_Port", "name"],
+  ["sb.Port_Binding", "logical_port"],
+])("in %s, a daemon looks up only suspect and generated names", (table, column) => {
+  const zone = createZone();
+  const names = ["cr-port", "imported", "mp-ls1-vm", "pending", "suspect"];
+  zone.edit("icSb", ["cr-port", "mp-ls1-vm", "suspect"].map((name, i) => addRemoteBinding(name, 10 + i)));
+  zone.view.suspectPortNames = new Set(["suspect", "imported"]);
+  const selected = listSelected(zone, table);
+  expect(names.filter((name) => selected.includes(`${column} ${name}`))).toEqual(["cr-port", "mp-ls1-vm", "suspect"]);
+});
+
+test("a daemon that has not read NB selects the bindings of all IC ports by name", () => {
+  const zone = new MemoryZone({ icSb: mergeRows(twoZones(), ROWS).icSb ?? {} });
+  const names = ["imported", "local", "pending"].map((name) => `logical_port ${name}`);
+  expect(listSelected(zone, "sb.Port_Binding")).toEqual([...names, "type remote"]);
+});
+
+test("a daemon selects the bindings of routers by type, up to 1000 unrelated router ports", () => {
+  const zone = createZone();
+  const addRouterPorts = (from: number, count: number) => {
+    const ports = Array.from({ length: count }, (_, i) => `extra${from + i}`);
+    zone.edit("nb", [
+      ...ports.map((name) => ({ insert: "Logical_Router_Port", row: { name } })),
+      { insert: "Logical_Router", row: { name: `lr-extra${from}`, ports } },
+    ]);
+  };
+  const addBinding = (key: number): AnyEdit => ({
+    insert: "Port_Binding",
+    row: { logical_port: `extra${key}`, datapath: "dp1", tunnel_key: key, options: { peer: "tenant" } },
+  });
+  const byName = (...names: string[]) =>
+    ["backend", "cr-old", "old", "trp1", "tsp1", "vm", ...names].map((name) => `logical_port ${name}`).sort();
+  addRouterPorts(0, 1000);
+  const types = ["chassisredirect", "l3gateway", "patch", "remote"].map((type) => `type ${type}`);
+  expect(listSelected(zone, "sb.Port_Binding")).toEqual([...byName(), ...types]);
+  expect(listOutdated(zone, "sb", [addBinding(10)])).toEqual([]);
+  addRouterPorts(1000, 1);
+  expect(listOutdated(zone, "sb", [addBinding(11)])).toEqual(["sb.Port_Binding"]);
+  expect(listSelected(zone, "sb.Port_Binding")).toEqual([
+    ...byName("cr-lrp1", "local", "lrp1", "unregistered"),
+    "type remote",
+  ]);
 });
 
 test.each(["nb.Address_Set", "sb.Address_Set", "nb.Port_Group", "sb.Service_Monitor"])(
@@ -174,7 +231,6 @@ test("a zone that has lost its name selects only the rows that it must delete", 
   expect(listSelected(zone, "nb.Load_Balancer")).toEqual([]);
 });
 
-type AnyWatches = Record<string, (change: RowChange<unknown>, view: ControllerView) => boolean>;
 const PORTS = ["nb.Logical_Switch_Port", "sb.Port_Binding"];
 const PORTS_AND_ROUTES = ["icSb.Route", ...PORTS];
 const LOCAL_SETS = ["nb.Address_Set", "nb.Port_Group", "sb.Address_Set"];
@@ -192,7 +248,9 @@ test.each<[DatabaseName, string, string, Record<string, unknown>, string[]]>([
     { name: "az3" },
     ["icSb.Address_Set", "icSb.Service_Monitor", "sb.Service_Monitor", ...PORTS_AND_ROUTES, ...ROUTER_ROWS],
   ],
-  ["nb", "Logical_Switch", "ts1", { ports: ["local"] }, PORTS_AND_ROUTES],
+  ["nb", "Logical_Switch", "ts1", { ports: ["imported"] }, [...PORTS_AND_ROUTES, ...ROUTER_ROWS]],
+  ["nb", "Logical_Switch", "ts3", { ports: [] }, PORTS_AND_ROUTES],
+  ["nb", "Logical_Switch", "ts1", { other_config: { "interconn-ts": "ts1", "requested-tnl-key": "5" } }, []],
   ["nb", "Logical_Switch", "ts1", { other_config: {} }, PORTS_AND_ROUTES],
   ["nb", "Logical_Switch", "ts1", { name: "renamed" }, []],
   ["nb", "Logical_Switch", "ls1", { ports: [] }, []],
@@ -209,8 +267,8 @@ test.each<[DatabaseName, string, string, Record<string, unknown>, string[]]>([
   ["nb", "Logical_Router", "lr1", { load_balancer: [] }, ["nb.Load_Balancer"]],
   ["nb", "Logical_Router", "lr1", { load_balancer_group: ["group"] }, ["nb.Load_Balancer"]],
   ["nb", "Logical_Router", "lr1", USABLE_ONLY, ["nb.BFD"]],
-  ["nb", "Logical_Router", "lr1", { ports: [] }, ROUTER_ROWS],
-  ["nb", "Logical_Router_Port", "lrp1", { name: "renamed" }, ROUTER_ROWS],
+  ["nb", "Logical_Router", "lr1", { ports: [] }, [...ROUTER_ROWS, "sb.Port_Binding"]],
+  ["nb", "Logical_Router_Port", "lrp1", { name: "renamed" }, [...ROUTER_ROWS, "sb.Port_Binding"]],
   ["nb", "Logical_Router_Port", "lrp1", USABLE_ONLY, ["nb.BFD"]],
   ["nb", "Load_Balancer_Group", "group", { load_balancer: ["lb2"] }, ["nb.Load_Balancer"]],
   ["sb", "Port_Binding", "local", { options: { peer: "lrp1" } }, ["sb.Port_Binding"]],
@@ -221,12 +279,14 @@ test.each<[DatabaseName, string, string, Record<string, unknown>, string[]]>([
   ["icNb", "Transit_Switch_Port", "tsp1", { name: "renamed" }, PORTS],
   ["icNb", "Transit_Router_Port", "trp1", { name: "renamed" }, PORTS],
   ["icSb", "Port_Binding", "local", { gateway: "gw1" }, []],
-  ["icSb", "Port_Binding", "local", { logical_port: "renamed" }, ["nb.Logical_Switch_Port", ...ROUTER_ROWS]],
+  ["icSb", "Port_Binding", "local", { logical_port: "renamed" }, ROUTER_ROWS],
   ["icSb", "Port_Binding", "local", { transit_switch: "ts2" }, ["icSb.Route"]],
   ["icSb", "Port_Binding", "local", { external_ids: {} }, ROUTER_ROWS],
-  ["icSb", "Port_Binding", "local", { availability_zone: "az2" }, [...PORTS_AND_ROUTES, ...ROUTER_ROWS]],
+  ["icSb", "Port_Binding", "local", { availability_zone: "az2" }, ["icSb.Route", ...ROUTER_ROWS]],
   ["icSb", "Port_Binding", "imported", { transit_switch: "ts2", external_ids: { a: "b" } }, []],
-  ["icSb", "Port_Binding", "pending", { gateway: "gw2" }, ["sb.Port_Binding"]],
+  ["icSb", "Port_Binding", "pending", { gateway: "gw2" }, []],
+  ["icSb", "Port_Binding", "pending", { logical_port: "renamed" }, []],
+  ["icSb", "Port_Binding", "pending", { logical_port: "cr-lrp1" }, PORTS],
   ["icSb", "Address_Set", "web_ip4", { name: "db" }, LOCAL_SETS],
   ["icSb", "Address_Set", "web_ip4", { addresses: ["10.0.0.1"] }, []],
   [
@@ -239,18 +299,32 @@ test.each<[DatabaseName, string, string, Record<string, unknown>, string[]]>([
 ])(
   "after %s %s %s gets %j, the conditions of %j are computed again",
   (database, table, uuid, row, expected) => {
-    const zone = createZone();
-    const edit: AnyEdit = { update: table, uuid, row };
-    const { changes } = zone.edit(database, [edit]);
-    const outdated = CONTROLLER_RULES.conditions.filter(({ watches }) =>
-      // The cast is safe, because each watch receives only the changes of its own table.
-      changes.some((change) =>
-        (watches[database] as AnyWatches | undefined)?.[change.table]?.(change, zone.view),
-      ),
-    );
-    expect(outdated.map(getTableKey).sort()).toEqual(expected.toSorted());
+    expect(listOutdated(createZone(), database, [{ update: table, uuid, row }])).toEqual(expected.toSorted());
   },
 );
+
+test.each([
+  ["pending", []],
+  ["suspect", PORTS],
+  ["tsp1", PORTS],
+])("the import of the port %s recomputes no condition, and its deletion recomputes %j", (name, expected) => {
+  const zone = createZone();
+  zone.view.suspectPortNames = new Set(["suspect"]);
+  zone.edit("icSb", [addRemoteBinding("suspect", 10)]);
+  const setPorts = (...ports: string[]): AnyEdit => ({
+    update: "Logical_Switch",
+    uuid: "ts1",
+    row: { ports: ["local", "imported", ...ports] },
+  });
+  const insertion = { insert: "Logical_Switch_Port", row: { name, type: "remote" } };
+  expect(listOutdated(zone, "nb", [insertion, setPorts(name)])).toEqual([]);
+  expect(listOutdated(zone, "nb", [setPorts()])).toEqual(expected);
+});
+
+test("a new transit switch recomputes no condition", () => {
+  const row = { name: "ts4", other_config: { "interconn-ts": "ts4" } };
+  expect(listOutdated(createZone(), "nb", [{ insert: "Logical_Switch", row }])).toEqual([]);
+});
 
 test("all load balancers are selected if the zone has more than 500", () => {
   const zone = createZone();

@@ -363,7 +363,7 @@ it("router-type ports outside transit switches do not invalidate monitor conditi
     const read = view.reads.rows;
     const doubted = [...view.nb.Logical_Switch_Port].filter((row) =>
       CONTROLLER_RULES.conditions.some(({ watches }) =>
-        watches.nb?.Logical_Switch_Port?.({ old: null, new: row }, view),
+        watches.nb?.Logical_Switch_Port?.({ old: null, new: row }, view, new ChangeBatch("nb", [])),
       ),
     );
     return { wanted, read, doubted };
