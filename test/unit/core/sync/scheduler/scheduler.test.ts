@@ -20,6 +20,32 @@ import {
 
 beforeEach(() => resetScheduler());
 
+test("a change costs nothing in a reconciler that does not watch its table and has no work", () => {
+  const reads: string[] = [];
+  const idle: Reconciler = {
+    ...new ScriptedReconciler().reconciler,
+    get writes() {
+      reads.push("writes");
+      return ["nb"] as const;
+    },
+    watches: {
+      icSb: {
+        get Route() {
+          reads.push("watch");
+          return () => [];
+        },
+      },
+    },
+  };
+  useScheduler([idle, script.reconciler]);
+  start();
+  runUntilIdle(new Set());
+  reads.length = 0;
+  script.wanted.add("a");
+  emitGatewayChange("a");
+  expect([runUntilIdle(new Set()), reads]).toEqual([["a"], []]);
+});
+
 describe("a disabled scheduler", () => {
   it("plans nothing", () => {
     script.wanted.add("a");
