@@ -192,7 +192,9 @@ describe("a controller", { timeout: 3 * WAIT_TIMEOUT_MS }, () => {
     const { sandbox, az1, settled } = await startTwoZones();
     await sandbox.run("ovn-ic-nbctl", ["ts-add", "ts2"]);
     await settled();
-    const requests = [az1.connections.nb, az1.connections.sb].map(({ replica }) => vi.spyOn(replica, "setConditions"));
+    const requests = [az1.connections.nb, az1.connections.sb].map(({ replica }) =>
+      vi.spyOn(replica, "setConditions"),
+    );
     const lacking = new Set<string>();
     const known = az1.waitUntil(() => {
       for (const table of az1.view.incompleteTables) lacking.add(table);
@@ -236,21 +238,32 @@ describe("a controller", { timeout: 3 * WAIT_TIMEOUT_MS }, () => {
       transaction.insert("Logical_Switch", { name: "vms", ports });
     });
     const listLocalPorts = async () =>
-      (await selectRows(sandbox, "az1.nb", "Logical_Switch_Port", "type,name,_uuid,_version")).filter(([type]) => type !== "remote");
+      (await selectRows(sandbox, "az1.nb", "Logical_Switch_Port", "type,name,_uuid,_version")).filter(
+        ([type]) => type !== "remote",
+      );
     const before = await listLocalPorts();
     const { refused } = az1.scheduler.counters;
     await writeDatabase(icSb, sandbox.icSb, (transaction) => {
       const availability_zone = transaction.insert("Availability_Zone", { name: "az3" });
+      const used = new Set(Array.from(az1.view.icSb.Port_Binding, (port) => port.tunnel_key));
+      const keys = Array.from({ length: 3000 }, (_, n) => 1 + n).filter((key) => !used.has(key));
       // NB would accept the name of the router port.
       for (const [n, logical_port] of [...names, "lr1-ls1"].entries())
-        transaction.insert("Port_Binding", { logical_port, transit_switch: "ts1", availability_zone, tunnel_key: 1000 + n });
+        transaction.insert("Port_Binding", {
+          logical_port,
+          transit_switch: "ts1",
+          availability_zone,
+          tunnel_key: keys[n] ?? 0,
+        });
     });
     await settle(sandbox, az1);
     expect(az1.scheduler.counters.refused).toBe(refused + 1);
     const imported = [...az1.view.nb.Logical_Switch_Port].filter(({ type }) => type === "remote");
     expect(imported).toHaveLength(names.length - vms.length + 1);
     expect(await listLocalPorts()).toEqual(before);
-    expect(listRejectionReasons(az1).filter((reason) => reason === "port-name-taken")).toHaveLength(vms.length + 1);
+    expect(listRejectionReasons(az1).filter((reason) => reason === "port-name-taken")).toHaveLength(
+      vms.length + 1,
+    );
 
     await deployment.nbctl("az1", "lsp-del", "vm7");
     await settle(sandbox, az1);

@@ -89,7 +89,9 @@ function listSelected({ view }: MemoryZone, table: string): string[] {
 /** Applies edits, and returns the tables whose conditions must be computed again. */
 function listOutdated(zone: MemoryZone, database: DatabaseName, edits: AnyEdit[]): string[] {
   const batch = new ChangeBatch(database, zone.edit(database, edits).changes);
-  const outdated = CONTROLLER_RULES.conditions.filter((condition) => affectsCondition(condition, zone.view, batch));
+  const outdated = CONTROLLER_RULES.conditions.filter((condition) =>
+    affectsCondition(condition, zone.view, batch),
+  );
   return outdated.map(getTableKey).sort();
 }
 
@@ -152,10 +154,17 @@ test.each([
 ])("in %s, a daemon looks up only suspect and generated names", (table, column) => {
   const zone = createZone();
   const names = ["cr-port", "imported", "mp-ls1-vm", "pending", "suspect"];
-  zone.edit("icSb", ["cr-port", "mp-ls1-vm", "suspect"].map((name, i) => addRemoteBinding(name, 10 + i)));
+  zone.edit(
+    "icSb",
+    ["cr-port", "mp-ls1-vm", "suspect"].map((name, i) => addRemoteBinding(name, 10 + i)),
+  );
   zone.view.suspectPortNames = new Set(["suspect", "imported"]);
   const selected = listSelected(zone, table);
-  expect(names.filter((name) => selected.includes(`${column} ${name}`))).toEqual(["cr-port", "mp-ls1-vm", "suspect"]);
+  expect(names.filter((name) => selected.includes(`${column} ${name}`))).toEqual([
+    "cr-port",
+    "mp-ls1-vm",
+    "suspect",
+  ]);
 });
 
 test("a daemon that has not read NB selects the bindings of all IC ports by name", () => {
