@@ -46,7 +46,8 @@ export function installProgram(program: BuiltProgram, directory: string): [file:
     .map(({ path }) => path);
   // Most files are type declarations and source maps, which the program does not need.
   const filter = (path: string) => !/\.(ts|map)$/.test(path);
-  for (const path of ["bin", `dist/${program === "ovn-icctl" ? "ovn-ic" : program}`, ...packages])
+  const bundles = program.endsWith("bctl") ? [`dist/${program}`] : ["dist/ovn-ic", "dist/ovn-ic-daemon"];
+  for (const path of ["bin", ...bundles, ...packages])
     cpSync(join(ROOT, path), join(directory, path), { recursive: true, dereference: true, filter });
   return [process.execPath, join(directory, "bin", program)];
 }

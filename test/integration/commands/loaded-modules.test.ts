@@ -47,6 +47,21 @@ test("ovn-icctl sync loads no module of the upper layers", async () => {
   expect(sources.filter((path) => UPPER_LAYERS.some((layer) => path.startsWith(`${layer}/`)))).toEqual([]);
 });
 
+test("the daemon loads one file of the build, and no package but koffi", async () => {
+  const coverage = createTempDirectory();
+  // The daemon loads the controller before it fails to create its pid file.
+  const options = [`--pidfile=${coverage}/missing/pid`, `--unixctl=${coverage}/ctl`];
+  const env = { OVN_RUNDIR: coverage, NODE_V8_COVERAGE: coverage };
+  expect(await runProgram([process.execPath, join(ROOT, "bin/ovn-ic"), ...options], env)).toMatchObject({
+    status: 1,
+  });
+  const files = listLoadedFiles(coverage);
+  expect(files.filter((path) => path.startsWith(join(ROOT, "dist")))).toEqual([
+    join(ROOT, "dist/ovn-ic-daemon/main.cjs"),
+  ]);
+  expect(listPackageDirectories(files).filter((path) => !basename(path).startsWith("koffi"))).toEqual([]);
+});
+
 test.each([
   { command: "ovn-ic-nbctl ts-add ts1", hasConfigFile: true, packages: [] },
   { command: "ovn-ic-nbctl show", hasConfigFile: true, packages: [] },

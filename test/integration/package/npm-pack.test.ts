@@ -156,7 +156,10 @@ describe("ovn-ic-tools", () => {
       expect(files).toContain("dist/THIRD-PARTY-LICENSES.txt");
       const code = files.filter((path) => /^dist\/.*\.[cm]js$/.test(path));
       // ovn-icctl has no bundle of its own. It uses the ovn-ic bundle.
-      const bundles = ["ovn-ic/main.mjs", "ovn-ic-nbctl/main.cjs", "ovn-ic-sbctl/main.cjs"];
+      const bundles = [
+        "ovn-ic/main.mjs",
+        ...["daemon", "nbctl", "sbctl"].map((name) => `ovn-ic-${name}/main.cjs`),
+      ];
       for (const bundle of bundles) expect(code).toContain(`dist/${bundle}`);
       expect(files).toEqual(expect.arrayContaining(code.map((path) => `${path}.map`)));
       expect(files).toContain("LICENSE");
