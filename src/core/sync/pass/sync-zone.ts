@@ -223,7 +223,7 @@ class SyncPass {
    */
   async simulate(conditions = CONTROLLER_RULES.conditions): Promise<SyncResult> {
     const rules = { ...CONTROLLER_RULES, conditions };
-    const controller = await this.#startController({ rules, readOnly: true });
+    const controller = await this.#startController({ rules, readOnly: true, mode: "once" });
     let sufficient = conditions;
     const result = await this.#run(controller, async (signal) => {
       await controller.waitUntil(() => controller.state !== "connecting" && controller.caughtUp, signal);
