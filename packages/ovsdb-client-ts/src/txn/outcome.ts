@@ -72,8 +72,11 @@ async function checkRowOutcome(
       return rows.some((selectedRow) => !before.has(parseRowUuid(selectedRow))) ? "applied" : "notApplied";
     case "delete":
       return found === undefined ? "applied" : "notApplied";
-    case "update":
-      return found === undefined ? "undetermined" : checkUpdateOutcome(row, found);
+    case "update": {
+      const outcome = found === undefined ? "undetermined" : checkUpdateOutcome(row, found);
+      // The server may have skipped a conditional update and committed the other writes.
+      return row.isConditional && outcome === "notApplied" ? "undetermined" : outcome;
+    }
   }
 }
 

@@ -1,5 +1,5 @@
 import type { CommitResult, Replica, Uuid } from "ovsdb-client-ts";
-import { ConnectionError, OvsdbClient } from "ovsdb-client-ts";
+import { ConnectionError, OvsdbClient, SchemaError, UsageError } from "ovsdb-client-ts";
 import { afterEach, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import type { Server } from "../fixtures/index.ts";
 import { startProxy, startRewritingProxy, startStandalone, transact } from "../fixtures/index.ts";
@@ -259,6 +259,37 @@ describe("results", () => {
     const row = { label: "b", options: ["map", [["new", "1"]]], strings: ["set", []] };
     await transactExternally({ op: "update", table: "Cage", where, row });
     expect((await txn.commit()).status).toBe("tryAgain");
+  });
+
+  test("updateIfUnchanged skips changed and deleted rows, and commits the other writes", async () => {
+    const cages: Uuid<"Cage">[] = [];
+    for (const label of ["plain", "changed", "same", "other column", "deleted"])
+      cages.push(await makeCage({ label }));
+    const txn = replica.transaction();
+    txn.insert("Keeper", { name: "ann" });
+    for (const [index, uuid] of cages.entries())
+      txn[index === 0 ? "update" : "updateIfUnchanged"]("Cage", uuid, { strings: ["new"], number: 7 });
+    expect(txn.operations()).toHaveLength(6);
+    const where = (label: string) => [["label", "==", label]];
+    await transactExternally(
+      { op: "update", table: "Cage", where: where("changed"), row: { number: 1 } },
+      { op: "update", table: "Cage", where: where("other column"), row: { label: "renamed" } },
+      { op: "delete", table: "Cage", where: where("deleted") },
+    );
+    expect(await txn.commit()).toMatchObject({ status: "committed", skipped: new Set([cages[1], cages[4]]) });
+    expect(cages.map((uuid) => replica.table("Cage").get(uuid)?.number)).toEqual([7, 1, 7, 7, undefined]);
+    expect(replica.table("Keeper").size).toBe(1);
+  });
+
+  test("updateIfUnchanged needs a replicated row that the transaction does not write otherwise", async () => {
+    const [first, second] = [await makeCage({ label: "a" }), await makeCage({ label: "b" })];
+    const txn = replica.transaction();
+    txn.updateIfUnchanged("Cage", first, { number: 1 });
+    txn.update("Cage", second, { number: 1 });
+    expect(() => txn.setKey("Cage", first, "options", "k", "1")).toThrow(UsageError);
+    expect(() => txn.updateIfUnchanged("Cage", second, { number: 2 })).toThrow(UsageError);
+    expect(() => client.transaction().updateIfUnchanged("Cage", first, { number: 2 })).toThrow(SchemaError);
+    expect(await txn.commit()).toEqual({ status: "committed", uuids: new Map() });
   });
 
   test("distinguishes index, reference, wait and value errors", async () => {
