@@ -40,6 +40,8 @@ export interface CommitOutcome {
   readonly persistent?: boolean;
   /** Whether the error is a permission error, which means that RBAC does not allow one of the writes. */
   readonly denied?: boolean;
+  /** @internal The parts of a committed transaction that the server has skipped; see `ConflictPolicy`. */
+  readonly skipped?: ReadonlySet<WorkItemOperations>;
 }
 
 /** A work item that has failed, either during planning or because the server rejected its operations. */

@@ -42,21 +42,21 @@ async function startWriter() {
 test("a write needs the zone lock only if it has a lease", async () => {
   const { connections, lock, lease, planRename } = await startWriter();
   const rename = async (name: string, held: ZoneLockLease | null) =>
-    (await commitPlanned(connections, "az1", held, planRename(name), false)).status;
+    (await commitPlanned(connections, "az1", held, planRename(name), "overwrite")).status;
   expect([await rename("a", lease), await rename("a", lease)]).toEqual(["committed", "unchanged"]);
   await lock.release();
   expect([await rename("b", lease), await rename("b", null)]).toEqual(["notLocked", "committed"]);
 });
 
 test.each([
-  [true, "tryAgain"],
-  [false, "committed"],
-])(
-  "with verifyRows=%s, a write to a row that has just changed has the status %s",
-  async (verifyRows, status) => {
+  ["abort", "tryAgain"],
+  ["overwrite", "committed"],
+] as const)(
+  "with the policy %s, a write to a row that has just changed has the status %s",
+  async (onConflict, status) => {
     const { connections, planRename } = await startWriter();
     const commits = [planRename("a"), planRename("b")].map((planned) =>
-      commitPlanned(connections, "az1", null, planned, verifyRows),
+      commitPlanned(connections, "az1", null, planned, onConflict),
     );
     expect(await Promise.all(commits)).toMatchObject([{ status: "committed" }, { status }]);
   },
@@ -79,16 +79,18 @@ test("the server checks the zone lock for a write to SB", async () => {
     parts: [{ item, operations: planSilently(view, item).operations.sb }],
   } as const;
   await lock.release();
-  expect(await commitPlanned(connections, "az1", lease, planned, false)).toMatchObject({
+  expect(await commitPlanned(connections, "az1", lease, planned, "overwrite")).toMatchObject({
     status: "notLocked",
   });
-  expect(await commitPlanned(connections, "az1", null, planned, false)).toEqual({ status: "committed" });
+  expect(await commitPlanned(connections, "az1", null, planned, "overwrite")).toEqual({
+    status: "committed",
+  });
 });
 
 test("a write to a backup server is persistently unavailable, and one on a closed connection is retried", async () => {
   const { connections, planRename, makeReadOnly } = await startWriter();
   const planned = planRename("a");
-  const commit = () => commitPlanned(connections, "az1", null, planned, false);
+  const commit = () => commitPlanned(connections, "az1", null, planned, "overwrite");
   await makeReadOnly();
   await connections.nb.client.sync();
   expect(await commit()).toMatchObject({ status: "unavailable", persistent: true });

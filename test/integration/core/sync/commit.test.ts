@@ -12,7 +12,7 @@ it("sends no planned transaction to NB or the IC databases after the zone lock i
   // The controller holds the lock, so this client is in the position of a former holder.
   const lease = new ZoneLockLease(client.session, client.lock(ZONE_LOCK));
   for (const database of ["nb", "icNb", "icSb"] as const) {
-    const outcome = await commitPlanned(az1.connections, "az1", lease, { database, parts: [] }, false);
+    const outcome = await commitPlanned(az1.connections, "az1", lease, { database, parts: [] }, "overwrite");
     expect(outcome, database).toEqual({ status: "notLocked" });
   }
 });

@@ -97,9 +97,14 @@ async function startProxies(sandbox: Sandbox, zone: "az1" | "az2") {
 }
 
 /** Starts a controller that connects through proxies, and waits until it reaches `state`. */
-async function startInstance(sandbox: Sandbox, zone: "az1" | "az2", state: "active" | "standby") {
+async function startInstance(
+  sandbox: Sandbox,
+  zone: "az1" | "az2",
+  state: "active" | "standby",
+  options: Parameters<typeof createTestController>[2] = {},
+) {
   const zoneProxies = await startProxies(sandbox, zone);
-  const instance = createTestController(sandbox, zone, { remotes: zoneProxies.remotes });
+  const instance = createTestController(sandbox, zone, { ...options, remotes: zoneProxies.remotes });
   instance.start();
   await instance.waitUntil(
     () => (state === "active" ? instance.settled : instance.state === state),
@@ -234,6 +239,54 @@ it("50 moves in a row take one write each per zone and bypass the scheduler's da
     expected,
     [],
   ]);
+});
+
+it("each of 1100 moves is written once, and a port that the server has skipped is planned again", async () => {
+  const { sandbox, az1, az2 } = await startZonesWithBackupGateways();
+  // The controller of az1 would delete the ports.
+  await az1.close();
+  const { icSb } = az2.connections;
+  const zone = az2.view.icSbIndexes.portByName.get(PORT)?.availability_zone ?? "";
+  const names = Array.from({ length: 1100 }, (_, i) => `p${i}`);
+  await icSb.replica.transact((txn) => {
+    for (const [i, logical_port] of names.entries())
+      txn.insert("Port_Binding", {
+        logical_port,
+        transit_switch: "ts1",
+        availability_zone: zone,
+        tunnel_key: 100 + i,
+        gateway: "gw1",
+      });
+  });
+  await az2.waitUntil(
+    () => names.every((name) => az2.view.sbIndexes.portByName.get(name)?.chassis),
+    deadline(),
+  );
+  await az2.close();
+  const rejected: string[] = [];
+  const { instance, proxies } = await startInstance(sandbox, "az2", "active", {
+    onRejected: ({ parts }, { status }) => rejected.push(...parts.map(({ item }) => `${status} ${item.key}`)),
+  });
+
+  // The controller plans the moves without the change to p7.
+  const transactions = vi.spyOn(instance.connections.sb, "transaction").mock.calls;
+  proxies.sb.stall();
+  await sandbox.run("ovn-sbctl", ["clear", "Port_Binding", "p7", "chassis"], "az2");
+  await instance.connections.icSb.replica.transact((txn) => {
+    for (const { _uuid, logical_port } of [...txn.rows("Port_Binding")])
+      if (names.includes(logical_port)) txn.update("Port_Binding", _uuid, { gateway: "gw1b" });
+  });
+  await instance.waitUntil(() => transactions.length >= 2, deadline());
+  expect(instance.settled).toBe(false);
+  proxies.sb.resume();
+  await instance.waitUntil(() => instance.settled, deadline());
+  const written = instance.written.flatMap(({ parts }) =>
+    parts.map(({ item }) => `${item.reconciler.name} ${item.key}`),
+  );
+  expect(written.sort()).toEqual(names.map((name) => `gateway-moves ${name}`).sort());
+  expect(rejected).toEqual(["tryAgain p7"]);
+  const chassis = instance.view.sbIndexes.chassisByName.get("gw1b")?._uuid;
+  expect(instance.view.sbIndexes.portByChassis.find(chassis)).toHaveLength(names.length);
 });
 
 it("a move is applied while a transaction that learns routes is unanswered", async () => {

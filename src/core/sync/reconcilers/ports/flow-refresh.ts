@@ -11,25 +11,15 @@
  * ovn-controller. For the same reason, the mark is not an option, which ovn-northd would remove within milliseconds.
  */
 import type { ZoneView } from "#core/model/index";
-import {
-  isColumnChanged,
-  isOptionChanged,
-  memoizePerPass,
-  oldAndNewRows,
-  symmetricDifference,
-} from "#core/model/index";
+import { isColumnChanged, isOptionChanged, memoizePerPass, oldAndNewRows } from "#core/model/index";
 import { getNorthdVersion, versionHasBehavior } from "#core/model/releases/releases";
-import {
-  NORTHD_VERSION_OPTION,
-  PEER_OPTION,
-  TRANSIT_SWITCH_KEY,
-  TUNNEL_KEY_OPTION,
-} from "#core/schema/keys/index";
+import { NORTHD_VERSION_OPTION, PEER_OPTION, TUNNEL_KEY_OPTION } from "#core/schema/keys/index";
 import type { LogicalSwitchPort } from "#core/schema/nb";
 import type { PortBinding } from "#core/schema/sb";
 import type { Reconciler } from "#core/sync/plan/index";
 import { ALL_KEYS, updateRow } from "#core/sync/plan/index";
 import { listLocalTransitPorts } from "../shared/monitor-conditions.ts";
+import { listPortsChangingTransitSwitch } from "./switch-changes.ts";
 import { getPortIndexes } from "./tables.ts";
 
 export const flowRefreshReconciler: Reconciler = {
@@ -39,13 +29,7 @@ export const flowRefreshReconciler: Reconciler = {
   watches: {
     nb: {
       NB_Global: (change) => (isOptionChanged(change, NORTHD_VERSION_OPTION) ? ALL_KEYS : []),
-      Logical_Switch: (change, view) => {
-        if (!oldAndNewRows(change).some(TRANSIT_SWITCH_KEY.has)) return [];
-        const moved = isOptionChanged(change, TRANSIT_SWITCH_KEY)
-          ? oldAndNewRows(change).flatMap(({ ports }) => ports)
-          : symmetricDifference(change.old?.ports, change.new?.ports);
-        return keysForPorts(view, view.nb.Logical_Switch_Port.follow(moved));
-      },
+      Logical_Switch: (change, view) => keysForPorts(view, listPortsChangingTransitSwitch(view, change)),
       Logical_Switch_Port: (change, view) => keysForPorts(view, oldAndNewRows(change)),
     },
     sb: {

@@ -44,7 +44,7 @@ async function startQueue(role: FailoverRole, published = "a", count = 1) {
     },
   });
   const events: string[] = [];
-  const host = { role, status: "committed" as CommitOutcome["status"], onSync: async () => {} };
+  const host = { role, status: "committed" as CommitOutcome["status"], onSync: async () => {}, skips: "" };
   const queue = new FailoverQueue(RECONCILER, {
     view: zone.view,
     role: () => host.role,
@@ -54,7 +54,7 @@ async function startQueue(role: FailoverRole, published = "a", count = 1) {
     },
     async commit({ database, parts }, writer) {
       events.push(`${writer} writes ${parts.length} to ${database}`);
-      return { status: host.status };
+      return { status: host.status, skipped: new Set(parts.filter(({ item }) => item.key === host.skips)) };
     },
     wake: () => queueMicrotask(() => queue.run()),
   });
@@ -154,6 +154,34 @@ test("a failed write is retried with a backoff of at most one second, and a new 
   expect([await run(99), await run(1)]).toEqual([[ACTIVE_WRITE], ["sync sb", ACTIVE_WRITE]]);
 });
 
+test.each(["active", "standby"] as const)(
+  "the role %s retries only a skipped key, first at once and then with a backoff",
+  async (role) => {
+    const { host, run } = await startQueue("off", "old", 3);
+    Object.assign(host, { role, skips: "gw1" });
+    const retry = ["sync sb", `${role} writes 1 to icSb`];
+    expect(await run(role === "active" ? 0 : 500)).toContain(retry[1]);
+    host.skips = "";
+    expect([await run(199), await run(1), await run(5000)]).toEqual([[], retry, []]);
+  },
+);
+
+test("a skipped key is not written again if another controller has written the same value", async () => {
+  const { host, queue, move, publish, run } = await startQueue("active");
+  host.skips = "gw0";
+  move("b");
+  queue.run();
+  publish("b");
+  expect(await run(5000)).toEqual([ACTIVE_WRITE]);
+});
+
+test("a move is planned once", async () => {
+  const { move, run } = await startQueue("active");
+  const plan = vi.spyOn(RECONCILER, "plan");
+  move("b");
+  expect([await run(), plan.mock.calls.length]).toEqual([[ACTIVE_WRITE], 1]);
+});
+
 test("a write with the status unchanged is not retried", async () => {
   const { host, move, run } = await startQueue("active");
   host.status = "unchanged";
@@ -187,9 +215,9 @@ test("a key is busy during its round trip, and is not started twice", async () =
   host.onSync = () => new Promise((resolve) => (reply = resolve));
   await run(500);
   publish("other");
-  expect([await run(), [...queue.busy]]).toEqual([[], ["gw0"]]);
+  expect([await run(), [...queue.publishing]]).toEqual([[], ["gw0"]]);
   reply();
-  expect([await run(), [...queue.busy]]).toEqual([[STANDBY_WRITE], []]);
+  expect([await run(), [...queue.publishing]]).toEqual([[STANDBY_WRITE], []]);
 });
 
 test("a standby that becomes active writes without waiting for its timer", async () => {
