@@ -64,12 +64,12 @@ type RequestJudge = (
   lookups: Lookup[],
 ) => AssertionOutcome;
 
-/** Returns an outcome for each class of the requests that must arrive, with their replies. */
+/** Yields an outcome for each class of the requests that must arrive, with their replies. */
 export function traceRequiredTraffic(
   assertion: Assertion,
   from: AssertedEnd,
   to: AssertedEnd,
-): AssertionOutcome[] {
+): Iterable<AssertionOutcome> {
   const clientRouters = listRouterUuids(from);
   const serverRouters = listRouterUuids(to);
   // A VIP is normally tested only on the ports that it accepts. If the assertion names both the VIP and a
@@ -157,15 +157,15 @@ function judgeRequiredRequest({ causes, works, usesPeer, unknownColumn }: ProbeR
 }
 
 /**
- * Returns an outcome for each class of the requests that must not arrive. They include the requests to each address
+ * Yields an outcome for each class of the requests that must not arrive. They include the requests to each address
  * that NAT or a load balancer in the domain of either end translates to the destination.
  */
-export function traceForbiddenTraffic(
+export function* traceForbiddenTraffic(
   assertion: Assertion,
   from: AssertedEnd,
   to: AssertedEnd,
-): AssertionOutcome[] {
-  if (from.blocks.length === 0) return [];
+): Iterable<AssertionOutcome> {
+  if (from.blocks.length === 0) return;
   const { deployment } = from.domain;
   const findBlock = indexBlocks(to.blocks);
   const getExposure = createExposureTest(to);
@@ -217,22 +217,20 @@ export function traceForbiddenTraffic(
       });
     };
   const sources = groupBlocks(from.blocks);
-  const direct = classifyRequests(
+  yield* classifyRequests(
     sources,
     groupBlocks(to.blocks.map(acceptAllServices), getExposure),
     (space) => selectServices(space, assertion),
     createJudge(true),
   );
   const byExposure = groupByKeys(translations, ({ address }) => [isExposedAlias(address)]);
-  const translated = [...byExposure.values()].flatMap((own) =>
-    classifyRequests(
+  for (const own of byExposure.values())
+    yield* classifyRequests(
       sources,
       groupBlocks(own.map(({ address }) => createUnassignedBlock(to, address, [encodePrefix(address)]))),
       (space, family) => selectTranslatedRequests(space, family, own),
       createJudge(false),
-    ),
-  );
-  return [...direct, ...translated];
+    );
 }
 
 function isUntranslated({ canCreateConnection, packet }: TraceState, { destination }: Probe): boolean {
@@ -305,15 +303,15 @@ function groupBlocks(blocks: readonly AddressBlock[], describe = (_: AddressBloc
 }
 
 /**
- * Divides the selected requests between each pair of groups into classes, and returns the outcomes that
- * `judge` gives them. Every selected request is in a class.
+ * Divides the selected requests between each pair of groups into classes, and yields the outcomes that
+ * `judge` gives them. Every selected request is in a class. A pair is traced only when its outcomes are needed.
  */
-function classifyRequests(
+function* classifyRequests(
   sources: readonly EndGroup[],
   destinations: readonly EndGroup[],
   select: (space: PacketSpace, family: 4 | 6) => PacketSet,
   judge: RequestJudge,
-): AssertionOutcome[] {
+): Iterable<AssertionOutcome> {
   const trace = (probe: Probe) => {
     reportProgress();
     const [source] = probe.from.states;
@@ -330,15 +328,13 @@ function classifyRequests(
       getKey: () => `${outcome.state} ${outcome.unknownColumn !== undefined}`,
     };
   };
-  return [...groupByKeys(sources, ({ family }) => [family])].flatMap(([family, own]) => {
+  for (const [family, own] of groupByKeys(sources, ({ family }) => [family])) {
     const classifier = new TrafficClassifier(family);
     const selected = select(classifier.space, family);
-    return own.flatMap((from) =>
-      destinations
-        .filter((to) => to.family === family)
-        .flatMap((to) => classifier.classify(from, to, trace, selected).map(({ result }) => result)),
-    );
-  });
+    for (const from of own)
+      for (const to of destinations.filter((group) => group.family === family))
+        for (const { result } of classifier.classify(from, to, trace, selected)) yield result;
+  }
 }
 
 function selectTranslatedRequests(space: PacketSpace, family: 4 | 6, translations: readonly Translation[]) {

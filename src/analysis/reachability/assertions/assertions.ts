@@ -129,7 +129,7 @@ function evaluateAssertion(
   const ends = from.location && to.location && selectEnds(assertion, from.location, to.location);
   if (detached.length > 0) {
     // Separate domains can still share a physical network or a VM.
-    const outcomes = ends === null ? [] : traceAssertion(assertion, ends);
+    const outcomes = ends === null ? [] : takeUntilViolated(traceAssertion(assertion, ends));
     const worst = selectWorstOutcome([...outcomes, decideSeparateDomains(deployment, domain)]) ?? UNDECIDED;
     if (worst.state !== "satisfied" || unattached === undefined) return worst;
     return {
@@ -139,7 +139,8 @@ function evaluateAssertion(
     };
   }
   if (ends === null) return UNDECIDED;
-  const outcomes = traceAssertion(assertion, ends);
+  const traced = traceAssertion(assertion, ends);
+  const outcomes = peers.length === 0 ? takeUntilViolated(traced) : [...traced];
   const worst =
     selectWorstOutcome([...outcomes, ...listGaps(assertion, ends)]) ?? reportNoTraffic(assertion, ends);
   if (peers.length === 0 || worst.state === "satisfied") return worst;
@@ -226,26 +227,35 @@ function selectEnds(assertion: Assertion, from: RouterLocation, to: RouterLocati
   };
 }
 
-function traceAssertion(assertion: Assertion, { from, to }: AssertedEnds): AssertionOutcome[] {
+/** The first violation is the worst outcome, so the remaining traffic need not be traced. */
+function takeUntilViolated(outcomes: Iterable<AssertionOutcome>): AssertionOutcome[] {
+  const taken: AssertionOutcome[] = [];
+  for (const outcome of outcomes) {
+    taken.push(outcome);
+    if (outcome.state === "violated") break;
+  }
+  return taken;
+}
+
+function* traceAssertion(assertion: Assertion, { from, to }: AssertedEnds): Iterable<AssertionOutcome> {
   if (assertion.expect === "reachable") {
     // Do not trace the addresses of a prefix that belong to no network, because losing their packets is not
     // an outage. `listGaps` reports these addresses instead.
     const omitUnused = (end: AssertedEnd, prefix: string | undefined) =>
       prefix !== undefined && hasNetwork(end) ? selectBlocks(end, "assigned") : end;
-    return traceRequiredTraffic(
+    return yield* traceRequiredTraffic(
       assertion,
       omitUnused(from, assertion.from_prefix),
       omitUnused(to, assertion.to_prefix),
     );
   }
+  yield* traceForbiddenTraffic(assertion, selectBlocks(from, "assigned"), to);
   // A source address that belongs to no network is traced without a switch or an ingress port. Their filters
   // could still stop the packet, so its delivery does not prove a violation.
-  const unplaced = traceForbiddenTraffic(assertion, selectBlocks(from, "unassigned"), to).map((outcome) =>
-    outcome.state === "violated"
+  for (const outcome of traceForbiddenTraffic(assertion, selectBlocks(from, "unassigned"), to))
+    yield outcome.state === "violated"
       ? { ...reportUnassigned(assertion, "from", from), trace: outcome.trace }
-      : outcome,
-  );
-  return [...traceForbiddenTraffic(assertion, selectBlocks(from, "assigned"), to), ...unplaced];
+      : outcome;
 }
 
 function selectBlocks(end: AssertedEnd, kind: "assigned" | "unassigned"): AssertedEnd {
