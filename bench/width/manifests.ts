@@ -6,6 +6,9 @@ import type { LayoutSize } from "./layout.ts";
 import { listHubClients, SERVICE_PREFIX } from "./layout.ts";
 import type { Target } from "./target.ts";
 
+/** The switch whose manifest changes in the directories with one change. */
+const CHANGED_SWITCH = "ts-t1";
+
 /** Returns the part of an export that concerns one switch. It omits the ports' addresses, to allow renumbering. */
 function selectSwitch(all: Manifest, name: string): Manifest {
   const zones = Object.entries(all.zones ?? {}).flatMap(([zone, contents]) => {
@@ -34,14 +37,14 @@ function addHubAssertions(hub: Manifest, size: LayoutSize): Manifest {
   return { ...hub, transit_switches: { hub: { ...hub.transit_switches?.hub, shared: true, assertions } } };
 }
 
-function renumber(manifest: Manifest, name: string, subnet: string): Manifest {
-  const transitSwitch = { ...manifest.transit_switches?.[name], other_config: { subnet } };
+function renumber(manifest: Manifest, name: string): Manifest {
+  const transitSwitch = { ...manifest.transit_switches?.[name], other_config: { subnet: "100.64.0.0/20" } };
   return { ...manifest, transit_switches: { [name]: transitSwitch } };
 }
 
 /**
- * Writes the export as all.yaml and all.json, one manifest for each switch to tenants/, and renumber-ts-t1.json and
- * renumber-hub.json.
+ * Writes the export as all.yaml and all.json, and renumber-ts-t1.json and renumber-hub.json. tenants/ gets one manifest
+ * for each switch. renumbered/ and renamed/ are copies of it in which only the manifest of ts-t1 differs.
  */
 export async function writeManifests(target: Target, size: LayoutSize): Promise<void> {
   const write = (name: string, text: string) => writeFileSync(join(target.sandbox.dir, name), text);
@@ -49,12 +52,21 @@ export async function writeManifests(target: Target, size: LayoutSize): Promise<
   const text = await target.prepare("export --json");
   write("all.json", text);
   const all: Manifest = JSON.parse(text);
-  mkdirSync(join(target.sandbox.dir, "tenants"));
+  const directories: Record<string, (manifest: Manifest) => Manifest> = {
+    tenants: (manifest) => manifest,
+    renumbered: (manifest) => renumber(manifest, CHANGED_SWITCH),
+    renamed: (manifest) => ({ ...manifest, name: "first", renamed_from: CHANGED_SWITCH }),
+  };
+  for (const directory of Object.keys(directories)) mkdirSync(join(target.sandbox.dir, directory));
   for (const name of Object.keys(all.transit_switches ?? {})) {
     const manifest =
       name === "hub" ? addHubAssertions(selectSwitch(all, name), size) : selectSwitch(all, name);
-    write(`tenants/${name}.json`, JSON.stringify(manifest));
-    if (name === "hub" || name === "ts-t1")
-      write(`renumber-${name}.json`, JSON.stringify(renumber(manifest, name, "100.64.0.0/20")));
+    for (const [directory, change] of Object.entries(directories))
+      write(
+        `${directory}/${name}.json`,
+        JSON.stringify(name === CHANGED_SWITCH ? change(manifest) : manifest),
+      );
+    if (name === "hub" || name === CHANGED_SWITCH)
+      write(`renumber-${name}.json`, JSON.stringify(renumber(manifest, name)));
   }
 }

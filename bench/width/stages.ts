@@ -1,5 +1,5 @@
 /** The rows of the `width` benchmark, grouped by the state of the deployment that they need. */
-import { copyFileSync } from "node:fs";
+import { copyFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { joinCtlCommands } from "#sandbox/command-line";
 import { findInstallation } from "#sandbox/installation";
@@ -52,6 +52,13 @@ const defineAnalysis = (name: string, args = "") =>
 const defineOperation = (name: string, args: string) =>
   defineLibraryCall(name, `ic.${name}(session, ${args}, dryRun)`);
 
+/** Defines an export to a directory, which must not have manifests yet. */
+const defineDirectoryExport = (line: string) =>
+  defineCommand(line, 0, async ({ sandbox }) =>
+    rmSync(join(sandbox.dir, "exported"), { recursive: true, force: true }),
+  );
+
+const EXPORT_DIRECTORY = "export --out-dir exported";
 const SAVE_PLAN = "gateway drain az1-gw1 --dry-run --out plan.json --overwrite";
 const MUTE = "doctor mute IC0412";
 
@@ -87,16 +94,21 @@ const healthy: Stage = {
       "/",
       "/api/v1/topology",
       "/api/v1/vms?name=t1-az1-vm1",
+      "/api/v1/incidents",
       "status --from URL",
+      "status --history --from URL",
+      "status --history --from URL --json",
       "doctor --from URL",
     ]),
     ...defineVariants("export"),
     defineCommand("export --switch ts-t1"),
+    ...[EXPORT_DIRECTORY, `${EXPORT_DIRECTORY} --from ${STAGE_SNAPSHOT}`].map(defineDirectoryExport),
     defineCommand("snapshot save saved.snap --overwrite"),
     ...defineVariants("snapshot show healthy.snap"),
     defineCommand("snapshot show healthy.snap --table Route"),
     ...defineVariants("doctor"),
     ...defineVariants("reachability"),
+    ...defineVariants("reachability --by-tenant"),
     ...defineVariants("trace t1-az1-vm1 t1-az2-vm1"),
     defineCommand("trace clients-t4-az1-vm 10.99.0.11 --tcp 443"),
     defineCommand("gather bundle.snap --overwrite"),
@@ -104,6 +116,7 @@ const healthy: Stage = {
     defineCommand("attach az1/vpc-new hub --learn 10.99.0.0/24 --dry-run", REPORTED),
     ...defineVariants("detach az1/vpc-t1 ts-t1 --dry-run", REPORTED),
     ...defineVariants("apply all.yaml --adopt --dry-run", REPORTED),
+    defineCommand("apply tenants/hub.json --adopt --dry-run", REPORTED),
     ...defineVariants("az list"),
     ...defineVariants("az drain az3 --dry-run", REPORTED),
     ...defineVariants("az safe-to-remove az3", REPORTED),
@@ -137,6 +150,7 @@ const healthy: Stage = {
       "listRoutingDomains",
       "analyzeReachability",
       "exportManifest",
+      "exportManifests",
     ].map((name) => defineAnalysis(name)),
     defineAnalysis("explainRoute", '{ text: "10.2.0.0/24", from: null, to: null }'),
     defineAnalysis("traceTraffic", '{ source: "t1-az1-vm1", target: "t1-az2-vm1" }'),
@@ -164,7 +178,9 @@ const managed: Stage = {
     await settle(target);
   },
   cases: [
-    defineCommand("apply tenants --prune --dry-run"),
+    defineDirectoryExport(EXPORT_DIRECTORY),
+    ...defineVariants("apply tenants --prune --dry-run"),
+    ...["renumbered", "renamed"].map((name) => defineCommand(`apply ${name} --prune --dry-run`, REPORTED)),
     defineCommand("apply tenants/ts-t1.json --prune --dry-run"),
     defineCommand("apply tenants/ts-t1.json --delete --dry-run", REPORTED),
     defineCommand("apply renumber-ts-t1.json --dry-run", REPORTED),
@@ -228,6 +244,7 @@ const stopped: Stage = {
     await sandbox.processes.get("az3/ovn-ic")?.stop();
   },
   cases: [
+    defineCommand("doctor", REPORTED),
     ...defineVariants("az decommission az3 --dry-run", REPORTED),
     defineOperation("decommissionZone", '"az3"'),
   ],
@@ -239,6 +256,7 @@ const renamed: Stage = {
     await sandbox.run("ovn-ic-sbctl", ["set", "Availability_Zone", "az3", "name=former"]);
   },
   cases: [
+    defineCommand("doctor", REPORTED),
     // With schemas before OVN 24.03, the command cannot verify that the former controller has stopped.
     ...defineVariants("az adopt former az3 --force --dry-run", REPORTED),
     defineLibraryCall("adoptZone", 'ic.adoptZone(session, "former", "az3", { ...dryRun, force: true })'),
