@@ -8,14 +8,18 @@ import { hasTransit, listRoutingDomains, listTransits } from "#deployment/domain
 import { RowCollector } from "#deployment/scope/row-collector";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { findChangedRows } from "./changed-rows.ts";
-import type { DomainFilter } from "./probed-paths.ts";
+import type { DomainState } from "./ends/domains.ts";
 
 /** The number of domains that share a search, and with it the cost of the rows that all of them use. */
 const DOMAINS_PER_SEARCH = 32;
 
 /** Returns a filter for the domains that depend on a changed row. See `findChangedRows`. */
-export function selectChangedDomains(before: DeploymentState, after: DeploymentState): DomainFilter {
-  const changed = findChangedRows(before, after);
+export function selectChangedDomains(
+  before: DeploymentState,
+  after: DeploymentState,
+  ignoredTable?: string,
+): (state: Pick<DomainState, "deployment" | "domain">) => boolean {
+  const changed = findChangedRows(before, after, ignoredTable);
   if (changed === null) return () => true;
   if (changed.size === 0) return () => false;
   const getChangedTransits = memoizeByIdentity(

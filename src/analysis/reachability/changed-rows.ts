@@ -13,11 +13,18 @@ import { isLivenessKey, SEQUENCE_COLUMNS } from "#deployment/state/liveness-colu
 /**
  * Lists both versions of the changed rows of routing domains. Returns null if a row has changed that all domains
  * share. The states must have the same zones, in the same order.
+ *
+ * @param ignoredTable a table whose changes the caller assesses
  */
-export function findChangedRows(before: DeploymentState, after: DeploymentState): Set<AnyRow> | null {
+export function findChangedRows(
+  before: DeploymentState,
+  after: DeploymentState,
+  ignoredTable?: string,
+): Set<AnyRow> | null {
   const changed = new Set<AnyRow>();
+  const isCompared = (table: string) => table !== ignoredTable && canAffectPaths(table);
   for (const [database, ...sources] of listDatabasePairs(before, after))
-    for (const table of Object.keys(SCHEMAS[database].tables).filter(canAffectPaths))
+    for (const table of Object.keys(SCHEMAS[database].tables).filter(isCompared))
       for (const [old, now] of listVersions(getTable(sources[0], table), getTable(sources[1], table))) {
         const columns = old && now && listChangedColumns(table, old, now);
         if (columns?.length === 0) continue;

@@ -7,7 +7,7 @@
  * | `packets`    | Sets of packets, and their division into classes                             |
  * | `ends`       | The networks, VIPs and VMs between which paths exist                         |
  * | `probes`     | One trace for each class of traffic, and the causes of its result            |
- * | `sharing`    | The reuse of a result for other destinations, or after a gateway has moved   |
+ * | `sharing`    | The reuse of a result for other destinations, or in the other state          |
  * | `losses`     | The grades of the paths that deliver less than before                        |
  * | `assertions` | The decision of the stored assertions, with the same ends and classes        |
  *
@@ -58,9 +58,10 @@ export type { RouterLoss } from "./losses/router-losses.ts";
 export { findRouterLosses } from "./losses/router-losses.ts";
 export type { DomainFilter } from "./probed-paths.ts";
 export type { NewlyBrokenPaths, PathPrediction } from "./reachability.ts";
-export { predictReachability } from "./reachability.ts";
+export { predictReachability, predictZoneChange } from "./reachability.ts";
 export type { RouterPair } from "./router-pairs.ts";
 export { dependsOnMovedPort } from "./sharing/gateway-moves.ts";
+export type { ZoneChange } from "./sharing/idle-zones.ts";
 
 // Assertions.
 

@@ -78,8 +78,10 @@ export const getDomainGroups = memoizeByIdentity((state: DeploymentState) =>
   groupDomains([state]).map((domains) => ({ state, domains })),
 );
 
-const getGroupPairs = memoizeSteps(({ state, domains }: { state: DeploymentState; domains: DomainState[] }) =>
-  probeDomains(domains, [[0, state]]),
+/** Evaluates one item of `getDomainGroups`. */
+export const getGroupPairs = memoizeSteps(
+  ({ state, domains }: { state: DeploymentState; domains: DomainState[] }) =>
+    probeDomains(domains, [[0, state]]),
 );
 
 /** Evaluates a pair of `getProbedPairs` in its state, and in a copy that differs only in its port bindings. */

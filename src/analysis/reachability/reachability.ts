@@ -64,6 +64,8 @@ import { getResultKey, isUnknown } from "./probes/probes.ts";
 import type { RouterPair } from "./router-pairs.ts";
 import { listRoutedPairs } from "./router-pairs.ts";
 import { findGatewayMove } from "./sharing/gateway-moves.ts";
+import type { SharedPairs, ZoneChange } from "./sharing/idle-zones.ts";
+import { sharePairsOfIdleZones } from "./sharing/idle-zones.ts";
 import { listUnreadPaths } from "./unread-paths.ts";
 
 /**
@@ -261,6 +263,32 @@ export function predictReachability(
   for (const [index, state] of [before, after].entries())
     analyses.set(state, buildReachability(state.withOptionalIc(), all, index));
   return buildPrediction(states, all);
+}
+
+/**
+ * Like `predictReachability` for all domains, but traces a domain in only one state if the other must have the same
+ * results. `routed` omits the pairs of such a domain.
+ */
+export function predictZoneChange(
+  before: DeploymentState,
+  after: DeploymentState,
+  change: ZoneChange,
+): PathPrediction {
+  const states = [before.withOptionalIc(), after.withOptionalIc()] as const;
+  const share = sharePairsOfIdleZones(states, change);
+  const shared: SharedPairs[] = [];
+  const needsTrace = (domains: readonly DomainState[]) => {
+    const pairs = share(domains);
+    if (pairs !== null) shared.push(pairs);
+    return pairs === null;
+  };
+  const traced = runSteps(probePairs(states, needsTrace));
+  for (const [index, state] of [before, after].entries()) {
+    const { groups, unreadZones } = buildReachability(state.withOptionalIc(), traced, index);
+    const kept = shared.flatMap((pairs) => listPathGroups(pairs[index] ?? [], 0));
+    analyses.set(state, { groups: [...groups, ...kept], unreadZones });
+  }
+  return buildPrediction(states, traced);
 }
 
 /** Compares the results of pairs that were probed in two states. */

@@ -203,6 +203,21 @@ export function buildZoneRemoval(zone: string): ChangeRequest {
   };
 }
 
+/** Reports the dependents of a zone. The pipeline reports the static routes and policies that would lose their next hop. */
+function findInUseErrors(deployment: DeploymentState, zone: string): Problem[] {
+  const dependents = findZoneDependents(deployment, zone);
+  const isDown = isZoneDown(deployment, zone);
+  const reasons = describeDependents(
+    isDown ? { ...dependents, learned: new Map() } : dependents,
+    findZonePaths(deployment, zone),
+    zone,
+  ).concat(isDown ? [] : describeLayer2Dependents(deployment, zone));
+  if (reasons.length === 0) return [];
+  const drain = `run ${suggestCommand("az", "drain", zone)} while the zone's controller is running`;
+  const text = `still in use: ${reasons.join("; ")}`;
+  return [{ zone, text, ...(dependents.advertised > 0 && !isDown && { hints: [drain] }) }];
+}
+
 /**
  * Deletes a zone's rows from IC-SB and releases the zone's addresses, like `ovn-icctl az decommission`.
  * Then waits until the zone's routes have been removed from all other zones. The plan has errors if the
@@ -222,22 +237,9 @@ export async function decommissionZone(
   const buildRequest = async (): Promise<ChangeRequest> => {
     const { errors, warnings } = await checkController();
     const deployment = session.deployment();
-    // The pipeline reports the static routes and policies that would lose their next hop.
-    const dependents = findZoneDependents(deployment, zone);
-    const isDown = isZoneDown(deployment, zone);
-    const reasons = describeDependents(
-      isDown ? { ...dependents, learned: new Map() } : dependents,
-      findZonePaths(deployment, zone),
-      zone,
-    ).concat(isDown ? [] : describeLayer2Dependents(deployment, zone));
-    const drain = `run ${suggestCommand("az", "drain", zone)} while the zone's controller is running`;
-    const inUse = {
-      zone,
-      text: `still in use: ${reasons.join("; ")}`,
-      ...(dependents.advertised > 0 && !isDown && { hints: [drain] }),
-    };
+    const isUndrained = isZoneDown(deployment, zone) && findZoneDependents(deployment, zone).advertised > 0;
     const text = "the zone was not drained; if its gateways still forward traffic, that traffic will be lost";
-    const undrained = isDown && dependents.advertised > 0 ? [{ zone, text }] : [];
+    const undrained = isUndrained ? [{ zone, text }] : [];
     // An unknown name is not an error, because an interrupted run may have removed the zone already.
     const closest = findClosestMatch(zone, deployment.zones.keys());
     const hint = closest === undefined ? { argv: suggestArgv("status") } : `did you mean "${closest}"?`;
@@ -265,7 +267,8 @@ export async function decommissionZone(
     };
     return {
       ...buildZoneRemoval(zone),
-      errors: reasons.length === 0 ? errors : [...errors, inUse],
+      errors,
+      findErrors: (planned) => findInUseErrors(planned, zone),
       warnings: deployment.zones.has(zone)
         ? [...warnings, ...undrained, watchers, ...reminders]
         : [{ zone: null, text: `unknown zone "${zone}"`, hints: [hint] }],

@@ -118,11 +118,13 @@ function describeGroup({ verdict, causes, crossings, transits, isOneWay }: PathG
   return [verdict, listCauseKeys(causes), listCrossings(crossings), transits, isOneWay];
 }
 
-function describeGroups(groups: readonly PathGroup[]): string[] {
+/** Returns one line for each path, with its result. */
+export function describeGroups(groups: readonly PathGroup[]): string[] {
   return describePaths(groups, describeGroup);
 }
 
-function describePrediction({ changes, broken, routed }: PathPrediction) {
+/** Describes a prediction in a form that does not depend on how its paths are grouped. */
+export function describePrediction({ changes, broken, routed }: PathPrediction) {
   return {
     changes: describePaths(changes, (change) => [
       change.effect,

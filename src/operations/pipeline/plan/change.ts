@@ -134,6 +134,8 @@ export interface ChangeRequest {
   readonly gatewayDrain?: GatewayDrainRequest;
   /** Command-specific reasons to refuse the change. `--force` or their `waiver` overrides them. */
   readonly errors?: readonly Refusal[];
+  /** Finds further `errors` in the state on which the change is planned, so that both share the traces of its paths. */
+  readonly findErrors?: (deployment: DeploymentState) => readonly Refusal[];
   readonly waivers?: DeclaredWaivers;
   readonly warnings?: readonly Problem[];
   /** Problems that remain after the change and that the operator must correct. They cause exit status 2. */

@@ -5,6 +5,7 @@ import {
   analyzeReachability,
   dependsOnMovedPort,
   predictReachability,
+  predictZoneChange,
   selectChangedDomains,
 } from "#analysis/reachability/index";
 import { SCHEMAS } from "#core/model/index";
@@ -33,6 +34,7 @@ import { planWithLimitations } from "./limitations.ts";
 import { listConnections, summarizePathEffects } from "./path-effects.ts";
 import { predictFailure } from "./predict-failure.ts";
 import { findRecordedFaultErrors } from "./recorded-faults.ts";
+import { describeAdoption, describeRemoval } from "./retired-zones.ts";
 import { findRouterTrafficErrors } from "./router-traffic.ts";
 import {
   createUnreadableZoneError,
@@ -71,7 +73,8 @@ export function planChange(
   scope: DomainSelector | null = null,
   muted: readonly string[] = [],
 ): Promise<ChangePlan> {
-  return planWithLimitations(unscoped, (state) => planInState(state, request, scope, muted));
+  const errors = [...(request.errors ?? []), ...(request.findErrors?.(unscoped) ?? [])];
+  return planWithLimitations(unscoped, (state) => planInState(state, { ...request, errors }, scope, muted));
 }
 
 async function planInState(
@@ -165,10 +168,14 @@ async function planInState(
   // rows would miss that its databases are now omitted.
   const isAffected = retiredZones.length > 0 ? () => true : selectAffectedDomains(before, after, isMove);
   // The analysis matches networks by the name of their zone, and a name does not affect traffic.
-  const paths =
-    converged && !isZoneRenamed(before, after)
-      ? predictReachability(before, after, isAffected, isMove)
-      : null;
+  const predictPaths = () => {
+    const removal = before === deployment && !unchanged.hasWork ? describeRemoval(retiredZones, diff) : null;
+    const change = removal ?? describeAdoption([before, after], retiredZones);
+    return change
+      ? predictZoneChange(before, after, change)
+      : predictReachability(before, after, isAffected, isMove);
+  };
+  const paths = converged && !isZoneRenamed(before, after) ? predictPaths() : null;
   const diagnosis = await diagnoseChange({
     current: deployment,
     unchanged: unchanged.state,
@@ -353,7 +360,13 @@ async function simulateUnchanged(
   const { changed, writes } = await simulation.converge();
   const state = simulation.getState();
   const differs = changed || retiredZones.length > 0;
-  return { state, writes, differs, forwarding: differs ? await summarizeState(state) : current };
+  return {
+    state,
+    writes,
+    hasWork: changed,
+    differs,
+    forwarding: differs ? await summarizeState(state) : current,
+  };
 }
 
 async function summarizeState(deployment: DeploymentState): Promise<ForwardingState> {

@@ -1,0 +1,139 @@
+/** Tests that the plan of a zone's removal or adoption is the same whether or not its two states share their traces. */
+import { expect, onTestFinished, test, vi } from "vitest";
+import type { PathGroup } from "#analysis/paths/paths";
+import { listEndZones } from "#analysis/paths/paths";
+import type { ComparedStates, PathPrediction } from "#analysis/reachability/index";
+import { analyzeReachability, predictReachability, predictZoneChange } from "#analysis/reachability/index";
+import { TrafficClassifier } from "#analysis/reachability/probes/traffic-classes";
+import type { DatabaseEdit } from "#core/model/tables/database-edit";
+import { DeploymentState } from "#deployment/state/deployment-state";
+import type { ChangeRequest } from "#operations/pipeline/index";
+import { planChange } from "#operations/pipeline/index";
+import { SimulatedDeployment } from "#operations/pipeline/simulate/simulated-deployment";
+import { setZoneDrained } from "#operations/pipeline/simulate/zone-drain";
+import { buildZoneRemoval } from "#operations/zone/lifecycle";
+import { adoptZoneRow } from "#operations/zone/zone-edits";
+import { describeGroups, describePrediction } from "#test/harness/analysis/every-pair";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
+import {
+  buildPlannedDeployment,
+  createRandomPlan,
+  TENANT_FAULTS,
+} from "#test/harness/analysis/random-tenants";
+import { createRandom } from "#test/harness/random";
+import { createDeploymentWithVms } from "#test/unit/analysis/trace/fixtures";
+
+async function drainAz2(deployment: DeploymentState): Promise<DeploymentState> {
+  const simulation = new SimulatedDeployment(deployment);
+  await simulation.apply<"nb">({ database: "nb", zone: "az2", fill: (txn) => setZoneDrained(txn) });
+  await simulation.converge();
+  return simulation.getState();
+}
+
+const addStaticRoute: FixtureMutation = (fixture) =>
+  fixture
+    .drop("az1.nb", "Logical_Router_Static_Route")
+    .add("az1.nb", "Logical_Router_Static_Route", {
+      _uuid: "static",
+      ip_prefix: "10.0.2.0/24",
+      nexthop: "169.254.100.2",
+    })
+    .set("az1.nb", "Logical_Router", "lr1", { static_routes: ["static"] });
+
+const addSnat: FixtureMutation = (fixture) =>
+  fixture
+    .add("az2.nb", "NAT", {
+      _uuid: "snat",
+      type: "snat",
+      external_ip: "169.254.100.2",
+      logical_ip: "10.0.2.0/24",
+    })
+    .set("az2.nb", "Logical_Router", "lr2", { nat: ["snat"] });
+
+test.each<[string, FixtureMutation, { isTraced: boolean; effects: string[] }]>([
+  ["no traffic", () => {}, { isTraced: false, effects: [] }],
+  ["a static route into it", addStaticRoute, { isTraced: true, effects: ["lost"] }],
+  ["SNAT to its transit address", addSnat, { isTraced: true, effects: ["lost"] }],
+])("plans the removal of a drained zone with %s", async (_, mutate, expected) => {
+  const fixture = createDeploymentWithVms();
+  mutate(fixture);
+  const deployment = await drainAz2(new DeploymentState(fixture.dumps));
+  analyzeReachability(deployment);
+  const classify = vi.spyOn(TrafficClassifier.prototype, "classify");
+  onTestFinished(() => classify.mockRestore());
+  const { paths } = await planChange(deployment, buildZoneRemoval("az2"));
+  const effects = [...new Set(paths.map(({ effect }) => effect))];
+  expect({ isTraced: classify.mock.calls.length > 0, effects }).toEqual(expected);
+});
+
+const renameRow = (from: string, to: string): DatabaseEdit<"icSb"> => ({
+  database: "icSb",
+  zone: null,
+  fill: (txn) => adoptZoneRow(txn, from, to),
+});
+const ADOPTION: ChangeRequest = { edits: [renameRow("former", "az2")], retiredZones: ["former"] };
+
+async function simulate(deployment: DeploymentState, { edits, retiredZones }: ChangeRequest) {
+  const simulation = new SimulatedDeployment(deployment, retiredZones);
+  for (const edit of edits) await simulation.apply(edit);
+  await simulation.converge();
+  return simulation.getState();
+}
+
+/** Before an adoption, a route of the zone is missing because the zone is not registered, and afterwards by intent. */
+function omitReason(group: PathGroup): PathGroup {
+  const isStopped =
+    ["broken", "not-connected", "blocked"].includes(group.verdict) && listEndZones(group).includes("az2");
+  return isStopped ? { ...group, verdict: "blocked", causes: [] } : group;
+}
+
+async function renameAz2(deployment: DeploymentState): Promise<DeploymentState> {
+  const simulation = new SimulatedDeployment(deployment);
+  await simulation.apply(renameRow("az2", "former"));
+  return simulation.getState();
+}
+
+test("the adoption of a drained zone traces each pair in one state", async () => {
+  const deployment = await renameAz2(await drainAz2(new DeploymentState(createDeploymentWithVms().dumps)));
+  const classify = vi.spyOn(TrafficClassifier.prototype, "classify");
+  onTestFinished(() => classify.mockRestore());
+  expect(await planChange(deployment, ADOPTION)).toMatchObject({ paths: [], errors: [] });
+  expect(classify.mock.calls.map(([from]) => from.states.length)).toEqual([1, 1]);
+});
+
+test.each([1, 2, 3, 4])(
+  "predicts a removal and an adoption like a trace of both states (seed %i)",
+  async (seed) => {
+    const plan = createRandomPlan(createRandom(seed));
+    const fault = TENANT_FAULTS[seed - 1];
+    const tenants = plan.tenants.map((tenant, i) => (i === 0 && fault ? { ...tenant, fault } : tenant));
+    const drained = await drainAz2(await buildPlannedDeployment({ ...plan, tenants }));
+    const renamed = await renameAz2(drained);
+    const changes = [
+      [drained, await simulate(drained, buildZoneRemoval("az2"))],
+      [await simulate(renamed, { edits: [] }), await simulate(renamed, ADOPTION)],
+    ] as const;
+    for (const index of [0, 1] as const) {
+      const describe = (predict: (...states: ComparedStates) => PathPrediction) => {
+        const states = [changes[index][0].withRows({}), changes[index][1].withRows({})] as const;
+        // A pair that is routed in both states has no effect on a plan.
+        const { routed, ...prediction } = predict(...states);
+        return {
+          ...describePrediction({
+            ...prediction,
+            routed: routed.filter(({ wasDelivered }) => !wasDelivered),
+          }),
+          paths: states.map((state, i) =>
+            describeGroups(
+              analyzeReachability(state).groups.map((group) => (i < index ? omitReason(group) : group)),
+            ),
+          ),
+        };
+      };
+      const change = { zones: ["az2", "former"], index, isChanged: () => false };
+      expect(describe((...states) => predictZoneChange(...states, change))).toEqual(
+        describe(predictReachability),
+      );
+    }
+  },
+);
