@@ -7,10 +7,13 @@ import {
   evaluateAssertions,
   isProved,
   listAssertedZones,
+  selectChangedDomains,
 } from "#analysis/reachability/index";
 import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import type { Assertion } from "#core/model/transit/assertions";
 import { suggestArgv } from "#core/util/suggested-commands";
+import { findAssertedRouters } from "#deployment/domains/asserted-routers";
+import { findRoutingDomain } from "#deployment/domains/routing-domains";
 import { restrictToDomains } from "#deployment/scope/select-domains";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { SimulatedDeployment } from "../pipeline/index.ts";
@@ -95,6 +98,24 @@ function locateAssertions(
   return locations;
 }
 
+/** Omits the assertions whose switch and routers are in one routing domain, if no edited row affects that domain. */
+function selectAffected(
+  deployment: DeploymentState,
+  edited: DeploymentState,
+  results: readonly AssertionResult[],
+): AssertionResult[] {
+  const isChanged = selectChangedDomains(deployment, edited);
+  const isUnaffected = (state: DeploymentState, { transitSwitch: { name }, assertion }: AssertionResult) => {
+    const domain = findRoutingDomain(state, { kind: "transit-switch", name });
+    if (domain === null || isChanged({ deployment: state, domain })) return false;
+    return [assertion.from, assertion.to].every((end) => {
+      const [router, ...others] = findAssertedRouters(state, end);
+      return others.length === 0 && domain.routers.some(({ uuid }) => uuid === router?._uuid);
+    });
+  };
+  return results.filter((result) => ![deployment, edited].every((state) => isUnaffected(state, result)));
+}
+
 /** Returns the keys of the assertions that hold after the edits, but would not hold without them. */
 async function listRepaired(
   deployment: DeploymentState,
@@ -106,7 +127,10 @@ async function listRepaired(
   let changes = 0;
   for (const edit of edits) changes += (await editing.apply(edit)).changes.length;
   if (changes === 0) return new Set();
-  const scope = { switches: [...new Set(failing.map(({ transitSwitch }) => transitSwitch.name))] };
+  const edited = editing.getState();
+  const candidates = selectAffected(deployment, edited, failing);
+  if (candidates.length === 0) return new Set();
+  const scope = { switches: [...new Set(candidates.map(({ transitSwitch }) => transitSwitch.name))] };
   const scoped = restrictToDomains(deployment, scope);
   const listHolding = async (state: DeploymentState) => {
     const simulation = new SimulatedDeployment(scoped, [], state.rows);
@@ -114,9 +138,9 @@ async function listRepaired(
     const results = converged ? evaluateAssertions(simulation.getState()) : [];
     return new Set(results.flatMap((result) => (isFailing(result) ? [] : result.key)));
   };
-  const holding = await listHolding(restrictToDomains(editing.getState(), scope));
+  const holding = await listHolding(restrictToDomains(edited, scope));
   // The simulation also does the work of a stopped controller, which the change does not start.
-  if (failing.some(({ key }) => holding.has(key)))
+  if (candidates.some(({ key }) => holding.has(key)))
     for (const key of await listHolding(scoped)) holding.delete(key);
   return holding;
 }
