@@ -2,14 +2,16 @@
  * Measures how long traffic is interrupted by a gateway failover, both with this project's controller and
  * with OVN's ovn-ic. The benchmark must run as root.
  *
- *     npm run bench -- failover [--runs N] [--case NAME]... [--controller NAME]...
+ *     npm run bench -- failover [--runs N] [--case NAME]... [--controller NAME]... [--against CHECKOUT]
+ *
+ * `--against` compares this checkout with another built checkout instead of OVN.
  *
  * The controllers are measured in turn, in identical deployments. All deployments use the system's
  * ovsdb-server, ovn-northd, ovn-controller and ovs-vswitchd, and the OVN 26.03 schemas. The summary table is
  * written to stdout, and the result of each run is written to stderr.
  */
 import { execFileSync } from "node:child_process";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { requireNetworking } from "#test/e2e/namespaces";
 import { programCommand, ROOT } from "#test/harness/programs/built-programs";
@@ -29,20 +31,25 @@ import { programAt } from "./upstream.ts";
 const MAX_ATTEMPTS = 4;
 
 const sid = programAt(join(process.env.OVN_SID_ROOT ?? join(ROOT, ".cache/ovn-sid"), "usr/bin/ovn-ic"));
-const [SUBJECT, BASELINE] = ["ovn-ic-tools", "ovn-26.03"];
-const CONTROLLERS = [
-  { name: SUBJECT, command: programCommand("ovn-ic") },
-  { name: "ovn-23.03", command: ["/usr/bin/ovn-ic"] },
-  { name: BASELINE, command: sid.words },
-];
 
 const { values } = parseArgs({
   options: {
     runs: { type: "string", default: "5" },
     case: { type: "string", multiple: true, default: [] },
     controller: { type: "string", multiple: true, default: [] },
+    against: { type: "string" },
   },
 });
+const [SUBJECT, BASELINE] = ["ovn-ic-tools", values.against === undefined ? "ovn-26.03" : "baseline"];
+const CONTROLLERS = [
+  { name: SUBJECT, command: programCommand("ovn-ic") },
+  ...(values.against === undefined
+    ? [
+        { name: "ovn-23.03", command: ["/usr/bin/ovn-ic"] },
+        { name: BASELINE, command: sid.words },
+      ]
+    : [{ name: BASELINE, command: [process.execPath, resolve(values.against, "bin/ovn-ic")] }]),
+];
 const runs = Number(values.runs);
 if (!Number.isInteger(runs) || runs < 1) exitWithError("--runs: expected a positive integer");
 const cases = selectByName("case", CASES, values.case);
