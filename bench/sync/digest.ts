@@ -10,7 +10,7 @@ const COLUMNS: readonly (readonly [DatabaseName, string, readonly string[]])[] =
   ["nb", "Logical_Router_Static_Route", ["ip_prefix", "nexthop", "route_table", "options", "external_ids"]],
   ["nb", "Logical_Switch_Port", ["name", "type", "addresses", "options"]],
   ["nb", "Logical_Switch", ["name"]],
-  ["sb", "Chassis", ["name", "hostname"]],
+  ["sb", "Chassis", ["name", "hostname", "other_config"]],
   ["sb", "Port_Binding", ["logical_port", "chassis"]],
   ["icSb", "Route", ["transit_switch", "ip_prefix", "nexthop", "route_table", "origin"]],
   ["icSb", "Port_Binding", ["logical_port", "transit_switch", "address", "gateway"]],
@@ -28,7 +28,9 @@ export type Digest = ReadonlyMap<string, readonly string[]>;
 export async function digestDatabases(clients: Clients): Promise<Digest> {
   const names = await readRowNames(clients);
   const ports = await clients.icSb.select("Port_Binding", { columns: ["logical_port", "tunnel_key"] });
-  const portKeys = new Map<unknown, string>(ports.map((port) => [port.logical_port, String(port.tunnel_key)]));
+  const portKeys = new Map<unknown, string>(
+    ports.map((port) => [port.logical_port, String(port.tunnel_key)]),
+  );
   const digest = new Map<string, string[]>();
   for (const [database, table, columns] of COLUMNS) {
     // Without `_uuid`, the server would merge equal rows.
@@ -39,7 +41,9 @@ export async function digestDatabases(clients: Clients): Promise<Digest> {
         if (!(value instanceof Map)) return names.get(value) ?? value;
         return [...value].map(([key, text]) => [
           key,
-          key === KEY_OPTION && text === portKeys.get(row.name) ? "the key in IC-SB" : (names.get(text) ?? text),
+          key === KEY_OPTION && text === portKeys.get(row.name)
+            ? "the key in IC-SB"
+            : (names.get(text) ?? text),
         ]);
       });
       return JSON.stringify(values);
@@ -55,7 +59,9 @@ async function readRowNames({ sb, icSb }: Clients): Promise<Map<unknown, unknown
   const routes = await icSb.select("Route", { columns: ["_uuid", "transit_switch", "ip_prefix", "nexthop"] });
   return new Map<unknown, unknown>([
     ...chassis.map(({ _uuid, name }) => [_uuid, name] as const),
-    ...routes.map((row) => [row._uuid, `${row.ip_prefix} via ${row.nexthop} on ${row.transit_switch}`] as const),
+    ...routes.map(
+      (row) => [row._uuid, `${row.ip_prefix} via ${row.nexthop} on ${row.transit_switch}`] as const,
+    ),
   ]);
 }
 
