@@ -1,98 +1,102 @@
 /**
- * Compares both builds of this checkout with OVN from Debian sid, and writes bench/RESULTS.md. Takes about
- * an hour on two idle cores. The sections with real packets require root.
+ * Compares both builds of this checkout with OVN, and writes bench/RESULTS.md. Takes about an hour on two idle
+ * cores. The sections with real packets require root.
  *
- *     npm run bench [-- --trial]
+ *     [OVN_MAIN_ROOT=DIRECTORY [OVN_MAIN_COMMIT=HASH]] npm run bench [-- [--report=NAME,...] [--trial]]
  *
- * `--trial` checks the benchmark itself: it uses tiny databases and only prints the report.
+ * `--report` regenerates only the sections of the named benchmarks, and keeps the others.
+ * `--trial` checks the benchmark itself: it uses tiny databases and only prints the sections.
  * If a section fails, the report contains the error in its place, and the exit status is 1.
  */
-import { writeFileSync } from "node:fs";
-import { loadavg } from "node:os";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { ROOT } from "#test/harness/programs/built-programs";
+import { selectEntries } from "./ctl/options.ts";
 import { reportCommands } from "./results/commands.ts";
-import { CONTROLLERS } from "./results/comparison.ts";
-import { reportController, reportLogicalFlows } from "./results/controller.ts";
+import { reportCloud, reportController, reportLogicalFlows } from "./results/controller.ts";
 import { reportDiagnosis, reportMonitor } from "./results/diagnosis.ts";
 import { reportDrain, reportFailover, reportGatewayPing } from "./results/gateways.ts";
 import { reportEndurance, reportIdleSync, reportLatency, reportManyZones } from "./results/operation.ts";
+import { describeRun, formatReport, parseSections } from "./results/report-file.ts";
 import { runBenchmark } from "./results/run-benchmark.ts";
-import { runOnce } from "./sync/controller-process.ts";
-import { describeMachine } from "./sync/report.ts";
 
 const REPORT_PATH = join(ROOT, "bench/RESULTS.md");
 
-const { trial } = parseArgs({ options: { trial: { type: "boolean", default: false } } }).values;
+const { trial, report } = parseArgs({
+  options: { trial: { type: "boolean", default: false }, report: { type: "string" } },
+}).values;
 const runs = trial ? 1 : 3;
 const scale = (count: number) => (trial ? count / 50 : count);
 
-const sections = {
+type Section = readonly [
+  title: string,
+  benchmarks: readonly string[],
+  measure: () => string | Promise<string>,
+];
+
+const sections: readonly Section[] = [
   // The commands run first, because starting a child process takes longer once this process has grown.
-  "ovn-ic-nbctl and ovn-ic-sbctl": () => reportCommands(scale(10_000), scale(50_000), runs),
-  "Controller in a small zone": () => reportController(scale(1000), runs),
-  "Controller in a large zone": () => reportController(scale(50_000), runs),
-  "Time to logical flows": () => reportLogicalFlows(scale(10_000), runs),
-  "Many zones": () => reportManyZones(trial ? 3 : 16),
-  "Synchronization from cron": () => reportIdleSync([scale(1000), scale(50_000)], runs),
-  "A daemon that runs for a long time": () => reportEndurance(trial ? 10_000 : 300_000, trial),
-  "Distant servers": () => reportLatency(scale(300)),
-  "Diagnosis of large deployments": () => reportDiagnosis(runs, trial),
-  "The monitor and its web UI": () => reportMonitor(runs, trial),
-  "Gateway failover": () => reportFailover(runs),
-  "Gateway drain": () => reportDrain(runs),
-  "Tunnel probes": () => reportGatewayPing(trial),
-  "Few attached routers in a large zone": () => reportLargeZone("tenants"),
-  "Many VMs on provider networks": () => reportLargeZone("provider"),
-  "A large kube-ovn cluster": () => reportLargeZone("kube"),
-};
+  ["ovn-ic-nbctl and ovn-ic-sbctl", ["ctl"], () => reportCommands(scale(10_000), scale(50_000), runs)],
+  ["Controller in a cloud", ["sync"], () => reportCloud(runs, trial)],
+  ["Controller in a small zone", ["sync"], () => reportController(scale(1000), runs)],
+  ["Controller in a large zone", ["sync"], () => reportController(scale(50_000), 1)],
+  ["Time to logical flows", ["convergence"], () => reportLogicalFlows(scale(10_000), runs)],
+  ["Many zones", ["deployment"], () => reportManyZones(trial ? 3 : 16)],
+  ["Synchronization from cron", ["idle-sync"], () => reportIdleSync([scale(1000), scale(50_000)], runs)],
+  [
+    "A daemon that runs for a long time",
+    ["endurance"],
+    () => reportEndurance(trial ? 10_000 : 300_000, trial),
+  ],
+  ["Distant servers", ["latency"], () => reportLatency(scale(300))],
+  [
+    "Diagnosis of large deployments",
+    ["reachability", "tenants", "diagnostics"],
+    () => reportDiagnosis(runs, trial),
+  ],
+  ["The monitor and its web UI", ["monitor-changes", "web-ui"], () => reportMonitor(runs, trial)],
+  ["Gateway failover", ["failover"], () => reportFailover(runs)],
+  ["Gateway drain", ["drain"], () => reportDrain(runs)],
+  ["Tunnel probes", ["gateway-ping"], () => reportGatewayPing(trial)],
+  ["Few attached routers in a large zone", ["large-zone"], () => reportLargeZone("tenants")],
+  ["Many VMs on provider networks", ["large-zone"], () => reportLargeZone("provider")],
+  ["A large kube-ovn cluster", ["large-zone"], () => reportLargeZone("kube")],
+];
 
 function reportLargeZone(shape: string): string {
   const size = trial ? ["--size=3", "--churn-seconds=2", "--election-runs=1"] : [];
   return runBenchmark("large-zone", `--shape=${shape}`, `--runs=${runs}`, ...size);
 }
 
-function describeCommit(): string {
-  const git = (...args: string[]) => runOnce("git", "-C", ROOT, ...args);
-  const isModified = git("status", "--porcelain", "--", ".", ":!bench/RESULTS.md") !== "";
-  return `${git("rev-parse", "--short", "HEAD")}${isModified ? ", with uncommitted changes" : ""}`;
+function selectSections(): readonly Section[] {
+  const known = Object.fromEntries(
+    sections.flatMap(([, benchmarks]) => benchmarks.map((name) => [name, name])),
+  );
+  const names = selectEntries("--report", report, known).map(([name]) => name);
+  return sections.filter(([, benchmarks]) => benchmarks.some((name) => names.includes(name)));
 }
 
-const introduction = `# Benchmark results
-
-Generated by \`npm run bench\` on ${new Date().toISOString().slice(0, 10)}. [README.md](README.md) explains how to run each benchmark.
-
-- Commit: ${describeCommit()}
-- Machine: ${describeMachine()}; load average ${loadavg()[0]?.toFixed(1)} at the start
-- Compared with: ${CONTROLLERS[0].name}
-- Database server: ${runOnce("ovsdb-server", "--version")}
-
-## Method
-
-The programs run in turn on one machine, with standalone database servers and the same schemas and data. *Node.js* and *Executable* are the two
-builds of ovn-ic-tools. Each value is a median, followed by the range in parentheses. *Samples* is the number of measurements of each program.
-
-A ratio divides the median of ovn-ic-tools by that of OVN. **Below 1, ovn-ic-tools is faster or smaller. Above 1, OVN is.**
-Where the ranges overlap, the difference may be noise.
-
-Each controller run begins with a cold start, in which the zone learns all routes for the first time. A change is timed from its commit request
-to IC-SB. Memory is the resident size of the process.`;
-
-const parts = [introduction];
-console.log(introduction);
-for (const [title, report] of Object.entries(sections)) {
+const run = describeRun();
+for (const [title, , measure] of selectSections()) {
   let body: string;
   try {
-    body = await report();
+    body = `${run}\n\n${await measure()}`;
   } catch (error) {
     console.error(error);
     process.exitCode = 1;
-    body = `**Not measured:** ${error instanceof Error ? error.message : error}`;
+    body = `${run}\n\n**Not measured:** ${error instanceof Error ? error.message : error}`;
   }
-  const section = `## ${title}\n\n${body}`;
-  parts.push(section);
-  console.log(`\n${section}\n`);
+  console.log(`\n## ${title}\n\n${body}\n`);
   console.error(`bench: ${process.uptime().toFixed(0)} s elapsed`);
+  if (trial) continue;
+  // Each section is saved at once, so that an interruption loses only the current one.
+  const bodies = parseSections(readFileSync(REPORT_PATH, "utf8")).set(title, body);
+  writeFileSync(
+    REPORT_PATH,
+    formatReport(
+      sections.map(([name]) => name),
+      bodies,
+    ),
+  );
 }
-if (!trial) writeFileSync(REPORT_PATH, `${parts.join("\n\n")}\n`);

@@ -14,7 +14,13 @@ import { basename, join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { runDeployment } from "./deployment/session.ts";
 import type { ControllerVariant } from "./sync/controller-process.ts";
-import { findNativeVariants, nodeVariant, shareSchemas, variantFromPath, withRelays } from "./sync/controller-process.ts";
+import {
+  findNativeVariants,
+  nodeVariant,
+  shareSchemas,
+  variantFromPath,
+  withRelays,
+} from "./sync/controller-process.ts";
 import type { MetricRow } from "./sync/report.ts";
 import { describeMachine, formatTable, summarize } from "./sync/report.ts";
 import type { RunResult } from "./sync/session.ts";

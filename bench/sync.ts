@@ -85,7 +85,7 @@ function measure(scenario: SyncScenario): Promise<ScenarioResult> {
   const isSelected = scenarioNames.length > 0 || values.routes.length > 0;
   const omitted = scenario.primary || isSelected ? 0 : Math.max(0, others.length - 1);
   const measured = variants.slice(0, variants.length - omitted);
-  return measureScenario({ ...scenario, steps }, measured, runs, Number(values.limit) * 1000);
+  return measureScenario({ ...scenario, steps }, measured, () => runs, Number(values.limit) * 1000);
 }
 
 const checkout = nodeVariant(undefined, undefined, values.profile);

@@ -36,3 +36,17 @@ export function findUpstreamDirectories(): string[] {
   process.stderr.write(`bench: ${sid} not found; comparing with the system's OVN only\n`);
   return ["/usr/bin"];
 }
+
+/**
+ * Returns the ovn-ic of OVN main, which is installed under the directory in OVN_MAIN_ROOT, or null without that variable.
+ *
+ * @throws Error if the directory lacks the program or its schemas.
+ */
+export function findMainController(): string | null {
+  const root = process.env.OVN_MAIN_ROOT;
+  if (!root) return null;
+  const program = join(root, "usr/bin/ovn-ic");
+  for (const path of [program, join(root, "usr/share/ovn/ovn-nb.ovsschema")])
+    if (!existsSync(path)) throw new Error(`OVN_MAIN_ROOT: ${path} not found`);
+  return program;
+}

@@ -26,10 +26,7 @@ export interface DeploymentSize {
   readonly coldStartOnly: boolean;
 }
 
-export async function runDeployment(
-  variant: ControllerVariant,
-  size: DeploymentSize,
-): Promise<RunResult> {
+export async function runDeployment(variant: ControllerVariant, size: DeploymentSize): Promise<RunResult> {
   const deployment = await BenchDeployment.start(size.zones, size.routes, variant.schemas, variant.relays);
   if (size.nice)
     for (const { servers } of deployment.zones)

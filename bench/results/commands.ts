@@ -7,7 +7,7 @@ import {
   formatCount,
   listCtlCommands,
   measureInTurn,
-  SCHEMA_DIRECTORY,
+  RELEASE_SCHEMAS,
 } from "./comparison.ts";
 
 /** A short command is cheap to repeat, and its time varies more. */
@@ -24,7 +24,7 @@ ${formatComparison(rows)}`;
 }
 
 async function measureNbctl(switches: number, runs: number): Promise<MetricRow[]> {
-  const server = await startWithSwitches(SCHEMA_DIRECTORY, 5);
+  const server = await startWithSwitches(RELEASE_SCHEMAS, 5);
   const nbctl = (args: string[]) => listCtlCommands("ovn-ic-nbctl", [`--db=${server.remote}`, ...args]);
   const [clear] = nbctl(["--all", "destroy", "Transit_Switch"]);
   const additions = Array.from({ length: switches }, (_, n) => ["--", "ts-add", `ts${n}`]).flat();
@@ -41,7 +41,7 @@ async function measureNbctl(switches: number, runs: number): Promise<MetricRow[]
 }
 
 async function measureSbctl(routes: number, runs: number): Promise<MetricRow[]> {
-  const server = await startLarge(SCHEMA_DIRECTORY, ZONE_SIZE, routes);
+  const server = await startLarge(RELEASE_SCHEMAS, ZONE_SIZE, routes);
   const rows: MetricRow[] = [];
   try {
     for (const line of ["show", "find Route ip_prefix=10.0.1.1/32", "list Route"]) {

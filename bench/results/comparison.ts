@@ -1,30 +1,38 @@
 /** The programs that RESULTS.md compares, and the format of its tables. */
 import { join } from "node:path";
 import { ROOT } from "#test/harness/programs/built-programs";
+import { ensureOvnRoot } from "#test/harness/programs/ovn-releases";
 import { formatHead, formatRow } from "../markdown.ts";
-import { nodeVariant, variantFromPath } from "../sync/controller-process.ts";
+import { nodeVariant, shareSchemas, variantFromPath } from "../sync/controller-process.ts";
 import type { MetricRow, MetricSummary } from "../sync/report.ts";
 import { summarize } from "../sync/report.ts";
 import type { Sample } from "../sync/session.ts";
-import { findUpstreamDirectories, programAt } from "../upstream.ts";
+import { findMainController, programAt } from "../upstream.ts";
 
-const UPSTREAM_DIRECTORY = findUpstreamDirectories().at(-1) ?? "";
+/** The programs of the newest release that Debian has, in experimental or else in sid. */
+const RELEASE_DIRECTORY = join(ensureOvnRoot("experimental"), "usr/bin");
+const RELEASE = variantFromPath(join(RELEASE_DIRECTORY, "ovn-ic"));
+const MAIN_PATH = findMainController();
+const MAIN_NAME = ["OVN main", process.env.OVN_MAIN_COMMIT].filter(Boolean).join(" at ");
 
-/** The controllers, in the order of the columns. */
-export const CONTROLLERS = [
-  variantFromPath(join(UPSTREAM_DIRECTORY, "ovn-ic")),
+/** The controllers, in the order of a row's cells: the two builds, the release, and OVN main if it is available. */
+export const CONTROLLERS = shareSchemas([
   nodeVariant(),
   variantFromPath(join(ROOT, "dist/native/ovn-ic")),
-] as const;
-export const SCHEMA_DIRECTORY = CONTROLLERS[0].schemas;
-export const NORTHD = programAt(join(UPSTREAM_DIRECTORY, "ovn-northd"));
+  RELEASE,
+  ...(MAIN_PATH === null ? [] : [{ ...variantFromPath(MAIN_PATH), name: MAIN_NAME }]),
+]);
+const [RELEASE_INDEX, MAIN_INDEX] = [2, 3];
+export const RELEASE_NAME = RELEASE.name;
+export const RELEASE_SCHEMAS = RELEASE.schemas;
+export const NORTHD = programAt(join(RELEASE_DIRECTORY, "ovn-northd"));
 
-/** Returns the command line for each implementation of a ctl program, in the order of the columns. */
+/** Returns the command line for each implementation of a ctl program, in the order of a row's cells. */
 export function listCtlCommands(program: string, args: readonly string[]): string[][] {
   return [
-    [...programAt(join(UPSTREAM_DIRECTORY, program)).words, ...args],
     [process.execPath, join(ROOT, "bin", program), ...args],
     [join(ROOT, "dist/native", program), ...args],
+    [...programAt(join(RELEASE_DIRECTORY, program)).words, ...args],
   ];
 }
 
@@ -40,19 +48,40 @@ export async function measureInTurn<T>(
   return summarize(series.map((programSeries) => [programSeries]));
 }
 
-export function formatComparison(rows: readonly MetricRow[]): string {
-  const columns = ["Samples", "OVN", "Node.js", "Executable", "Node.js / OVN", "Executable / OVN"];
-  return [formatHead([""], columns), ...rows.map(formatCells).map(formatRow)].join("\n");
+/** Formats the comparisons of the controllers with OVN main and with the release. */
+export function formatControllerComparisons(rows: readonly MetricRow[]): string {
+  const main =
+    MAIN_PATH === null ? "OVN main was not measured." : formatComparison(rows, MAIN_NAME, MAIN_INDEX);
+  return `${main}\n\n${formatComparison(rows)}`;
 }
 
-function formatCells({ metric, unit, cells: [upstream, nodejs, native] }: MetricRow): string[] {
+/** Formats a table that compares both builds with the program whose cells have the given index. */
+export function formatComparison(
+  rows: readonly MetricRow[],
+  name = RELEASE_NAME,
+  index = RELEASE_INDEX,
+): string {
+  const columns = ["Samples", "OVN", "Node.js", "Executable", "Node.js / OVN", "Executable / OVN"];
+  const body = rows.map((row) => formatRow(formatCells(row, index)));
+  return [formatHead([`Compared with ${name}`], columns), ...body].join("\n");
+}
+
+function formatCells({ metric, unit, cells }: MetricRow, index: number): string[] {
+  const [nodejs, native] = cells;
+  const upstream = cells[index];
   if (!upstream || !nodejs || !native) throw new Error(`"${metric}" was not measured for every program`);
   return [
     `${metric} (${unit})`,
-    String(upstream.count),
+    String(Math.min(upstream.count, nodejs.count, native.count)),
     ...[upstream, nodejs, native].map(formatSummary),
-    ...[nodejs, native].map(({ median }) => formatRounded(median / upstream.median)),
+    ...[nodejs, native].map(({ median }) => formatRatio(median / upstream.median)),
   ];
+}
+
+/** Formats a ratio to OVN, and marks a loss. */
+function formatRatio(ratio: number): string {
+  const text = formatRounded(ratio);
+  return ratio > 1 && text !== formatRounded(1) ? `**${text} (worse)**` : text;
 }
 
 function formatSummary({ median, least, greatest }: MetricSummary): string {

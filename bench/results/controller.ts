@@ -1,29 +1,54 @@
 /** The controller's sections of RESULTS.md. */
 import { CHANGES, measureConvergence } from "../convergence/session.ts";
+import { summarizeCloud } from "../sync/cloud-summary.ts";
 import type { ControllerVariant } from "../sync/controller-process.ts";
 import { DatabaseTemplate } from "../sync/databases.ts";
 import type { Dataset } from "../sync/dataset.ts";
+import type { ScenarioResult } from "../sync/measure-scenario.ts";
 import { measureScenario } from "../sync/measure-scenario.ts";
 import type { MetricRow } from "../sync/report.ts";
-import { createConvergenceDataset, createRouteScenario } from "../sync/scenarios.ts";
-import type { Sample } from "../sync/session.ts";
+import { selectRows } from "../sync/report.ts";
+import type { SyncScenario } from "../sync/scenarios.ts";
+import {
+  CLOUD_SCENARIO,
+  createConvergenceDataset,
+  createRouteScenario,
+  GATEWAY_SCENARIO,
+} from "../sync/scenarios.ts";
 import {
   CONTROLLERS,
-  formatComparison,
+  formatControllerComparisons,
   formatCount,
   measureInTurn,
   NORTHD,
-  SCHEMA_DIRECTORY,
+  RELEASE_NAME,
 } from "./comparison.ts";
 
 const STEP_TIMEOUT_MS = 120_000;
+
+/** Measures the ordinary changes of a cloud, and returns the section's text. */
+export async function reportCloud(runs: number, isTrial: boolean): Promise<string> {
+  // The release recomputes everything after each change, so one run takes minutes.
+  const measure = (scenario: SyncScenario, count: number) =>
+    measureSync(scenario, ({ name }) => (name === RELEASE_NAME ? 1 : count));
+  const shrink = (scenario: SyncScenario, size: Partial<Dataset>) =>
+    isTrial ? { ...scenario, dataset: { ...scenario.dataset, ...size } } : scenario;
+  const cloud = shrink(CLOUD_SCENARIO, { switches: 10, attached: 10, routes: 100, unrelated: 100 });
+  const gateway = shrink(GATEWAY_SCENARIO, { portsPerZone: 10 });
+  // A run of `cloud` repeats each change, so it needs fewer runs than `gateway`.
+  const rows = summarizeCloud([await measure(cloud, Math.min(runs, 2)), await measure(gateway, runs)]);
+  const { otherZones, unrelated } = cloud.dataset;
+  return `${describeZone(cloud.dataset)} It has ${formatCount(unrelated)} unrelated ports, and ${otherZones} other zones have a port on each
+switch. The last three rows come from a zone with ${gateway.dataset.switches} transit switches, whose remote ports share one gateway. \`ovn-northd\` is not running.
+
+${formatControllerComparisons(rows)}`;
+}
 
 /** Measures the controllers without ovn-northd, and returns the section's text. */
 export async function reportController(routes: number, runs: number): Promise<string> {
   const scenario = createRouteScenario(routes);
   const { dataset } = scenario;
-  const { rows, faults } = await measureScenario({ ...scenario, steps: ["route"] }, CONTROLLERS, runs, STEP_TIMEOUT_MS);
-  if (faults.length > 0) throw new Error(faults.join("\n"));
+  const { rows } = await measureSync({ ...scenario, steps: ["route"] }, () => runs);
   const table = formatMetrics(rows, {
     "cold start": "Cold start",
     "cold start, CPU": "CPU time of the cold start",
@@ -39,9 +64,11 @@ ${table}`;
 /** Measures the controllers together with ovn-northd, and returns the section's text. */
 export async function reportLogicalFlows(routes: number, runs: number): Promise<string> {
   const dataset = createConvergenceDataset(routes, false);
-  const rows = await measureControllers(dataset, runs, (variant, template) =>
-    measureConvergence({ variant, template, dataset, northd: NORTHD, changes: ["route", "withdraw"] }),
-  );
+  const template = await DatabaseTemplate.make(dataset, CONTROLLERS[0]?.schemas ?? "");
+  const rows = await measureInTurn(CONTROLLERS, runs, (variant) => {
+    console.error(`bench: ${routes} routes, ${variant.name}`);
+    return measureConvergence({ variant, template, dataset, northd: NORTHD, changes: ["route", "withdraw"] });
+  }).finally(() => template.remove());
   const table = formatMetrics(rows, {
     "cold start, time to flows": "Cold start",
     "cold start, northd CPU": "CPU time of `ovn-northd` in the cold start",
@@ -54,20 +81,13 @@ ${describeZone(dataset)}
 ${table}`;
 }
 
-async function measureControllers(
-  dataset: Dataset,
-  runs: number,
-  measure: (variant: ControllerVariant, template: DatabaseTemplate) => Promise<readonly Sample[]>,
-): Promise<MetricRow[]> {
-  const template = await DatabaseTemplate.make(dataset, SCHEMA_DIRECTORY);
-  try {
-    return await measureInTurn(CONTROLLERS, runs, (variant) => {
-      console.error(`bench: ${dataset.routes} routes, ${variant.name}`);
-      return measure(variant, template);
-    });
-  } finally {
-    template.remove();
-  }
+async function measureSync(
+  scenario: SyncScenario,
+  countRuns: (variant: ControllerVariant) => number,
+): Promise<ScenarioResult> {
+  const result = await measureScenario(scenario, CONTROLLERS, countRuns, STEP_TIMEOUT_MS);
+  if (result.faults.length > 0) throw new Error(result.faults.join("\n"));
+  return result;
 }
 
 function describeZone({ routes, attached }: Dataset): string {
@@ -76,10 +96,7 @@ function describeZone({ routes, attached }: Dataset): string {
 
 /** Formats one row for each entry of `labels`, which is keyed by metric. */
 function formatMetrics(rows: readonly MetricRow[], labels: Readonly<Record<string, string>>): string {
-  const selected = Object.entries(labels).map(([metric, label]) => {
-    const row = rows.find((candidate) => candidate.metric === metric);
-    if (row === undefined) throw new Error(`"${metric}" was not measured`);
-    return { ...row, metric: label };
-  });
-  return formatComparison(selected);
+  for (const metric of Object.keys(labels))
+    if (!rows.some((row) => row.metric === metric)) throw new Error(`"${metric}" was not measured`);
+  return formatControllerComparisons(selectRows(rows, labels));
 }

@@ -1,6 +1,6 @@
 /** The sections of RESULTS.md about the cost of synchronization over time, over distance and with many zones. */
 import { runDeployment } from "../deployment/session.ts";
-import { CONTROLLERS, formatComparison, formatCount, measureInTurn } from "./comparison.ts";
+import { CONTROLLERS, formatControllerComparisons, formatCount, measureInTurn } from "./comparison.ts";
 import { readTables } from "./run-benchmark.ts";
 
 const ROUTES_PER_ZONE = 200;
@@ -18,7 +18,7 @@ export async function reportManyZones(zones: number): Promise<string> {
   return `${zones} zones share one transit switch, and each advertises ${ROUTES_PER_ZONE} routes. Each time ends when all zones have the change.
 All controllers and servers share the cores of one machine, so the times are sums over the zones rather than latencies.
 
-${formatComparison(rows)}`;
+${formatControllerComparisons(rows)}`;
 }
 
 /** Measures a `sync` that has nothing to do, and returns the section's text. */

@@ -22,12 +22,13 @@ export interface ScenarioResult {
  * Measures the variants in turn, on copies of the same databases.
  *
  * @param variants controllers with the same schemas; see `shareSchemas`
+ * @param countRuns returns the number of runs of a variant
  * @param limit the timeout of a step in milliseconds
  */
 export async function measureScenario(
   scenario: SyncScenario,
   variants: readonly ControllerVariant[],
-  runs: number,
+  countRuns: (variant: ControllerVariant) => number,
   limit: number,
 ): Promise<ScenarioResult> {
   const steps = Object.fromEntries(scenario.steps.map((name) => [name, STEPS[name]]));
@@ -36,8 +37,9 @@ export async function measureScenario(
   let reference: { readonly name: string; readonly digest: SessionResult["digest"] } | undefined;
   const template = await DatabaseTemplate.make(scenario.dataset, variants[0]?.schemas ?? "");
   try {
-    for (let run = 0; run < runs; run++) {
+    for (let run = 0; run < Math.max(...variants.map(countRuns)); run++) {
       for (const { variant, results } of series) {
+        if (run >= countRuns(variant)) continue;
         const { name } = variant;
         process.stderr.write(`${scenario.name}, run ${run + 1}: ${name}\n`);
         const { samples, digest, failure } = await runSession(
