@@ -330,6 +330,18 @@ test.each([
   expect(listOutdated(zone, "nb", [setPorts()])).toEqual(expected);
 });
 
+test("a remote port that leaves the replica but stays on its switch is selected again", () => {
+  const zone = createZone();
+  const old = zone.view.nbIndexes.switchPortByName.get("imported");
+  // The server reports a row that stops matching the condition as deleted, which no edit can do.
+  const changes = [{ table: "Logical_Switch_Port", uuid: old?._uuid, old, new: null }];
+  const batch = new ChangeBatch("nb", changes as never);
+  const outdated = CONTROLLER_RULES.conditions.filter((condition) =>
+    affectsCondition(condition, zone.view, batch),
+  );
+  expect(outdated.map(getTableKey).sort()).toEqual(PORTS_AND_ROUTES);
+});
+
 test("a new transit switch recomputes no condition", () => {
   const row = { name: "ts4", other_config: { "interconn-ts": "ts4" } };
   expect(listOutdated(createZone(), "nb", [{ insert: "Logical_Switch", row }])).toEqual([]);
