@@ -7,7 +7,7 @@
  * determine which peers are selected. A plan must not depend on unselected rows, because a row that stops
  * matching a condition looks like a deleted row.
  */
-import type { OvsSchema, Where } from "ovsdb-client-ts";
+import type { Where } from "ovsdb-client-ts";
 import type {
   ChangeBatchContext,
   DatabaseName,
@@ -17,7 +17,6 @@ import type {
   TableOf,
 } from "#core/model/index";
 import type { ControllerView } from "./controller-view.ts";
-import type { ChangeBatch } from "./watches.ts";
 
 /** The rows to replicate from one table. */
 export type MonitorCondition = MonitoredTable &
@@ -56,22 +55,11 @@ interface MonitoredTable {
   readonly watches: ConditionWatches;
 }
 
-type ConditionWatch<R> = (change: RowChange<R>, view: ControllerView, batch: ChangeBatchContext) => boolean;
+/** Checks whether a row change requires a monitor condition to be recomputed. */
+export type ConditionWatch<R> = (change: RowChange<R>, view: ControllerView, batch: ChangeBatchContext) => boolean;
 export type ConditionWatches = {
   readonly [D in DatabaseName]?: { readonly [T in TableOf<D>]?: ConditionWatch<RowOf<D, T>> };
 };
-
-/** Checks whether a batch of changes requires a condition to be recomputed. */
-export function affectsCondition<S extends OvsSchema>(
-  { watches }: MonitorCondition,
-  view: ControllerView,
-  batch: ChangeBatch<S>,
-): boolean {
-  return Object.entries(watches[batch.database] ?? {}).some(([table, watch]) =>
-    // The cast is safe, because the watch and the change belong to the same table.
-    batch.getChanges(table).some((change) => (watch as ConditionWatch<unknown>)(change, view, batch)),
-  );
-}
 
 export function getTableKey(condition: MonitorCondition): TableKey {
   return `${condition.database}.${condition.table}`;
