@@ -56,7 +56,11 @@ interface MonitoredTable {
 }
 
 /** Checks whether a row change requires a monitor condition to be recomputed. */
-export type ConditionWatch<R> = (change: RowChange<R>, view: ControllerView, batch: ChangeBatchContext) => boolean;
+export type ConditionWatch<R> = (
+  change: RowChange<R>,
+  view: ControllerView,
+  batch: ChangeBatchContext,
+) => boolean;
 export type ConditionWatches = {
   readonly [D in DatabaseName]?: { readonly [T in TableOf<D>]?: ConditionWatch<RowOf<D, T>> };
 };
