@@ -7,7 +7,7 @@
  * | `packets`    | Sets of packets, and their division into classes                             |
  * | `ends`       | The networks, VIPs and VMs between which paths exist                         |
  * | `probes`     | One trace for each class of traffic, and the causes of its result            |
- * | `sharing`    | The reuse of a result for other destinations, or in the other state          |
+ * | `sharing`    | The reuse of a result for other destinations, or after a gateway has moved   |
  * | `losses`     | The grades of the paths that deliver less than before                        |
  * | `assertions` | The decision of the stored assertions, with the same ends and classes        |
  *
@@ -54,6 +54,7 @@ export { selectChangedDomains } from "./changed-domains.ts";
 export { listChangedColumns } from "./changed-rows.ts";
 export type { FailoverLoss, PortFailover } from "./failover.ts";
 export { findFailoverLosses } from "./failover.ts";
+export type { ZoneChange } from "./idle-zones.ts";
 export type { RouterLoss } from "./losses/router-losses.ts";
 export { findRouterLosses } from "./losses/router-losses.ts";
 export type { DomainFilter } from "./probed-paths.ts";
@@ -61,7 +62,6 @@ export type { NewlyBrokenPaths, PathPrediction } from "./reachability.ts";
 export { predictReachability, predictZoneChange } from "./reachability.ts";
 export type { RouterPair } from "./router-pairs.ts";
 export { dependsOnMovedPort } from "./sharing/gateway-moves.ts";
-export type { ZoneChange } from "./sharing/idle-zones.ts";
 
 // Assertions.
 

@@ -44,6 +44,8 @@ import { restrictBackendLosses } from "./backends.ts";
 import { selectComparedDomains } from "./compared-domains.ts";
 import type { DomainState } from "./ends/domains.ts";
 import { usesInterconnection } from "./ends/local-paths.ts";
+import type { SharedPairs, ZoneChange } from "./idle-zones.ts";
+import { sharePairsOfIdleZones } from "./idle-zones.ts";
 import { workedByChance } from "./losses/chance-colocation.ts";
 import type { ComparedStates } from "./losses/compared-states.ts";
 import { withMemoizationInBoth } from "./losses/compared-states.ts";
@@ -64,8 +66,6 @@ import { getResultKey, isUnknown } from "./probes/probes.ts";
 import type { RouterPair } from "./router-pairs.ts";
 import { listRoutedPairs } from "./router-pairs.ts";
 import { findGatewayMove } from "./sharing/gateway-moves.ts";
-import type { SharedPairs, ZoneChange } from "./sharing/idle-zones.ts";
-import { sharePairsOfIdleZones } from "./sharing/idle-zones.ts";
 import { listUnreadPaths } from "./unread-paths.ts";
 
 /**

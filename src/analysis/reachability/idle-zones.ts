@@ -8,16 +8,16 @@
 
 import { groupByKeys } from "#core/util/group-by";
 import { runSteps } from "#core/util/steps";
-import type { DomainState } from "../ends/domains.ts";
-import { listEndGroups } from "../ends/end-groups.ts";
-import type { PathEnd } from "../ends/networks.ts";
-import { isConnected } from "../ends/networks.ts";
-import type { ComparedStates } from "../losses/compared-states.ts";
-import type { DomainFilter } from "../probed-paths.ts";
-import { getDomainGroups, getGroupPairs } from "../probed-paths.ts";
-import type { ProbedPair } from "../probes/pair-results.ts";
-import type { ProbeResult } from "../probes/probes.ts";
-import { isIntended } from "../probes/probes.ts";
+import type { DomainState } from "./ends/domains.ts";
+import { listEndGroups } from "./ends/end-groups.ts";
+import type { PathEnd } from "./ends/networks.ts";
+import { isConnected } from "./ends/networks.ts";
+import type { ComparedStates } from "./losses/compared-states.ts";
+import type { DomainFilter } from "./probed-paths.ts";
+import { getDomainGroups, getGroupPairs } from "./probed-paths.ts";
+import type { ProbedPair } from "./probes/pair-results.ts";
+import type { ProbeResult } from "./probes/probes.ts";
+import { isIntended } from "./probes/probes.ts";
 
 /** A change that removes zones from IC-SB, or renames them there. */
 export interface ZoneChange {
