@@ -209,6 +209,15 @@ test.each(["the role becomes off", "the value is published"])(
   },
 );
 
+test("a key that fails after the role has become off is not left as work", async () => {
+  const { host, queue, move, run } = await startQueue("active");
+  host.status = "unknown";
+  move("b");
+  queue.run();
+  host.role = "off";
+  expect([await run(5000), queue.hasWork]).toEqual([[ACTIVE_WRITE], false]);
+});
+
 test("a key is busy during its round trip, and is not started twice", async () => {
   const { host, queue, publish, run } = await startQueue("standby", "old");
   let reply = () => {};
