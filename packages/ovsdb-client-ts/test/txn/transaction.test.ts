@@ -462,4 +462,20 @@ describe("a connection lost in flight", () => {
       }
     });
   }
+
+  test("a row that updateIfUnchanged did not write is no evidence against the commit", async () => {
+    const proxy = await startProxy({ target: server.remote });
+    onTestFinished(() => proxy.stop());
+    const uuid = await makeCage({ label: "a" });
+    const copy = await (await connect(proxy.remote)).replica({ Cage: {} }).synced();
+    const txn = copy.transaction();
+    txn.updateIfUnchanged("Cage", uuid, { label: "b" });
+    proxy.stall();
+    const committing = txn.commit();
+    proxy.cut();
+    const result = await committing;
+    if (result.status !== "unknown") throw new Error(`the result is ${result.status}`);
+    proxy.resume();
+    expect(await result.resolve({ timeout: 10_000 })).toBe("undetermined");
+  });
 });

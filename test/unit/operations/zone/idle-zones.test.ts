@@ -9,6 +9,7 @@ import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import type { ChangeRequest } from "#operations/pipeline/index";
 import { planChange } from "#operations/pipeline/index";
+import { describeAdoption } from "#operations/pipeline/plan/retired-zones";
 import { SimulatedDeployment } from "#operations/pipeline/simulate/simulated-deployment";
 import { setZoneDrained } from "#operations/pipeline/simulate/zone-drain";
 import { buildZoneRemoval } from "#operations/zone/lifecycle";
@@ -99,6 +100,22 @@ test("the adoption of a drained zone traces each pair in one state", async () =>
   onTestFinished(() => classify.mockRestore());
   expect(await planChange(deployment, ADOPTION)).toMatchObject({ paths: [], errors: [] });
   expect(classify.mock.calls.map(([from]) => from.states.length)).toEqual([1, 1]);
+});
+
+test("a change is an adoption only if each retired zone is adopted", async () => {
+  const before = await renameAz2(new DeploymentState(createDeploymentWithVms().dumps));
+  const states = [before, await simulate(before, ADOPTION)] as const;
+  expect(describeAdoption(states, ["former"])?.zones).toEqual(["former", "az2"]);
+  expect(describeAdoption(states, ["former", "az9"])).toBeNull();
+});
+
+test("a changed domain is traced in both states, although the zone is idle in one", async () => {
+  const connected = new DeploymentState(createDeploymentWithVms().dumps);
+  const drained = await drainAz2(connected);
+  const change = { zones: ["az2"], index: 1, isChanged: () => true } as const;
+  expect(describePrediction(predictZoneChange(connected.withRows({}), drained.withRows({}), change))).toEqual(
+    describePrediction(predictReachability(connected, drained)),
+  );
 });
 
 test.each([1, 2, 3, 4])(

@@ -7,6 +7,7 @@ import type { Reconciler } from "#core/sync/plan/index";
 import {
   applyOperations,
   describeProblem,
+  findSkippableUpdate,
   hasTunnelKeyConflict,
   isUpdateApplied,
   TunnelKeyAllocator,
@@ -83,6 +84,28 @@ test("an invalid row does not affect the references to a valid one", () => {
     planned.insert("icSb", "Port_Binding", { encap }, WHY);
   });
   expect(plan.operations.icSb.map(({ table }) => table)).toEqual(["Encap", "Gateway", "Port_Binding"]);
+});
+
+const renameRouter: Planner = (plan) => plan.update("nb", "Logical_Router", router, { name: "lr2" }, {}, WHY);
+
+test.each<[string, boolean, Planner]>([
+  ["overwrites a column", true, renameRouter],
+  [
+    "also inserts a row",
+    false,
+    (plan) => {
+      renameRouter(plan);
+      plan.insert("nb", "Logical_Router", { name: "lr3" }, WHY);
+    },
+  ],
+  [
+    "also sets a map key",
+    false,
+    (plan) => plan.update("nb", "Logical_Router", router, { name: "lr2" }, { options: { a: "2" } }, WHY),
+  ],
+])("the server may skip a work item that %s: %s", (_name, expected, planner) => {
+  const { item, plan } = run(planner);
+  expect(findSkippableUpdate({ item, operations: plan.operations.nb }) !== undefined).toBe(expected);
 });
 
 describe("a transaction", () => {

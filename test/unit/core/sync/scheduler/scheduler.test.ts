@@ -303,6 +303,16 @@ describe("a runsLast reconciler", () => {
     expect(last).toEqual(["null"]);
   });
 
+  it("waits while a failover queue has work", () => {
+    scheduler.setFailoverRunning(true);
+    start();
+    runUntilIdle(new Set());
+    expect([last, scheduler.settled]).toEqual([[], false]);
+    scheduler.setFailoverRunning(false);
+    runUntilIdle(new Set());
+    expect([last, scheduler.settled]).toEqual([["null"], true]);
+  });
+
   it("is replanned when a sequence number is confirmed", () => {
     start();
     runUntilIdle(new Set());
