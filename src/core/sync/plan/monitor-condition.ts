@@ -22,12 +22,12 @@ import type { ControllerView } from "./controller-view.ts";
 export type MonitorCondition = MonitoredTable &
   (
     | { readonly where: (view: ControllerView) => Where }
-    // Use this form if each clause selects a single row. All clauses are sent in one request, and clauses
-    // that are no longer needed may stay in the condition.
+    // Use this form if each clause compares a column with a value. All clauses are sent in one request, and
+    // clauses that are no longer needed may stay in the condition.
     | { readonly rows: (view: ControllerView) => readonly RowSelector[] }
   );
 
-/** A clause that selects rows by a column value. A clause usually matches exactly one row. */
+/** A clause that selects rows by a column value. A name matches one row, and a type matches many. */
 export interface RowSelector {
   readonly column: string;
   readonly value: string;
