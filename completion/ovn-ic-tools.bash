@@ -237,7 +237,7 @@ _ovn_ic_value() {
     --ssl-protocols) _ovn_ic_offer "TLSv1.2 TLSv1.3" ;;
     --user) _ovn_ic_offer "$(compgen -u)" ;;
     =--verbose) _ovn_ic_offer "off emer err warn info dbg" ;;
-    =--dump-inc-proc-graph) _ovn_ic_offer "availability-zone gateways transit-switches transit-routers port-bindings transit-switch-ports transit-router-ports advertised-routes learned-routes discard-routes service-monitors address-sets sequence-numbers" ;;
+    =--dump-inc-proc-graph) _ovn_ic_offer "availability-zone gateways transit-switches transit-routers port-bindings remote-chassis transit-switch-ports transit-router-ports advertised-routes learned-routes discard-routes service-monitors address-sets sequence-numbers" ;;
     *) [[ $equals ]] ;;
   esac
 }
