@@ -285,7 +285,7 @@ export function predictZoneChange(
   const traced = runSteps(probePairs(states, needsTrace));
   for (const [index, state] of [before, after].entries()) {
     const { groups, unreadZones } = buildReachability(state.withOptionalIc(), traced, index);
-    const kept = shared.flatMap((pairs) => listPathGroups(pairs[index] ?? [], 0));
+    const kept = shared.flatMap((pairs) => buildPathGroups(pairs[index] ?? [], 0));
     analyses.set(state, { groups: [...groups, ...kept], unreadZones });
   }
   return buildPrediction(states, traced);

@@ -108,11 +108,9 @@ function listPathCauses(
 
 /** @param findings the findings before `groupByCause`, which combines the violations that have one cause */
 export function listViolatedAssertions(findings: readonly DoctorFinding[]): ViolatedAssertion[] {
-  return findings
-    .filter(isViolation)
-    .map(({ rows, text, since }) => ({
-      transitSwitch: rows[0]?.name ?? "",
-      text,
-      ...describeCauseOnset(since),
-    }));
+  return findings.filter(isViolation).map(({ rows, text, since }) => ({
+    transitSwitch: rows[0]?.name ?? "",
+    text,
+    ...describeCauseOnset(since),
+  }));
 }
