@@ -70,6 +70,7 @@ const TOO_SLOW = [
   "test/unit/analysis/monitoring/every-check.test.ts",
   "test/unit/analysis/monitoring/ic-outage.test.ts",
   "test/unit/analysis/monitoring/incremental-health.test.ts",
+  "test/unit/analysis/monitoring/loss-lifetime.test.ts",
   "test/unit/analysis/monitoring/provider-switch.test.ts",
   "test/unit/analysis/monitoring/restart.test.ts",
   "test/unit/analysis/provider-scaling.test.ts",

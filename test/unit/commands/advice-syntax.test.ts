@@ -79,7 +79,11 @@ async function findUsageError({ words, isDelimited }: Advice): Promise<string | 
   // A verb that is chosen at run time cannot be checked.
   if (command.commands.length > 0 && words[1] === VALUE) return null;
   try {
-    await program.parseAsync(words, { from: "user" });
+    // Some options are valid only with a monitor's URL, so this placeholder needs a value. No action runs.
+    await program.parseAsync(
+      words.map((word) => (word === "URL" ? "http://127.0.0.1:1" : word)),
+      { from: "user" },
+    );
     return null;
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error;
