@@ -1,4 +1,5 @@
 // Runs the suggested commands of the doctor test cases on real servers, next to a tenant with the same addresses.
+
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import type { PathSet } from "#analysis/paths/paths";
@@ -6,6 +7,7 @@ import { analyzeReachability, compareReachability } from "#analysis/reachability
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
+import { sampleCases } from "#test/harness/combinations";
 import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
 import { CASES } from "#test/unit/analysis/doctor/cases/all";
 import { addBystander, addNetwork, BYSTANDER, BYSTANDER_PATHS } from "./bystander.ts";
@@ -98,7 +100,7 @@ function listBystanderPaths(deployment: DeploymentState): string[] {
     .sort();
 }
 
-test.each(RUNNABLE_CASES.filter(({ title }) => !(title in SKIPPED_CASES)))(
+test.each(sampleCases(RUNNABLE_CASES.filter(({ title }) => !(title in SKIPPED_CASES))))(
   "the fix for $title runs from a shell of another zone, clears the finding, and loses or opens no other path",
   async ({ title, code, mutate }) => {
     const checks = DOCTOR_CHECKS.filter((check) => check.code === code);

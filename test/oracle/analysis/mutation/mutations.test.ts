@@ -1,6 +1,9 @@
 /** A fixed sample of the cases in `mutations.long.test.ts` and `pairs.long.test.ts`. */
+
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { RUNS_ALL_COMBINATIONS } from "#test/harness/combinations";
 import { INSTALL_TIMEOUT_MS } from "#test/harness/programs/ovn-releases";
+import { testIf } from "#test/harness/test-if";
 import { loadJudges, NO_ZONE_FAILS } from "./defects.ts";
 import { listMisses } from "./judge-mutation.ts";
 import { judgePair } from "./judge-pair.ts";
@@ -81,21 +84,25 @@ describe("the short sample", () => {
   });
 });
 
-test("both faults of a pair are named, and muting either leaves the other", {
-  timeout: INSTALL_TIMEOUT_MS,
-}, async () => {
-  const testbed = await MutationTestbed.start("23.03.1");
-  onTestFinished(() => testbed.stop());
-  const run = {
-    firstSeed: 100,
-    count: PAIR_COUNT,
-    candidates: selectSample(...PAIRED_SETTINGS),
-    excuses: [],
-  };
-  const misses: string[][] = [];
-  for await (const pair of runPairs(testbed, run)) misses.push(judgePair(pair));
-  expect(misses, `excuses: ${run.excuses.join()}`).toEqual(Array.from({ length: PAIR_COUNT }, () => []));
-});
+testIf(RUNS_ALL_COMBINATIONS)(
+  "both faults of a pair are named, and muting either leaves the other",
+  {
+    timeout: INSTALL_TIMEOUT_MS,
+  },
+  async () => {
+    const testbed = await MutationTestbed.start("23.03.1");
+    onTestFinished(() => testbed.stop());
+    const run = {
+      firstSeed: 100,
+      count: PAIR_COUNT,
+      candidates: selectSample(...PAIRED_SETTINGS),
+      excuses: [],
+    };
+    const misses: string[][] = [];
+    for await (const pair of runPairs(testbed, run)) misses.push(judgePair(pair));
+    expect(misses, `excuses: ${run.excuses.join()}`).toEqual(Array.from({ length: PAIR_COUNT }, () => []));
+  },
+);
 
 test("a new deployment has no option of NB_Global that a mutation has set", {
   timeout: INSTALL_TIMEOUT_MS,

@@ -1,4 +1,5 @@
 /** Sets each irrelevant setting on a real ovn-northd, and requires evidence if the logical flows change. */
+
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
@@ -9,6 +10,7 @@ import {
   OPTION_CLASSES,
   splitNames,
 } from "#core/schema/forwarding-settings";
+import { sampleCases } from "#test/harness/combinations";
 import { DatabaseClients } from "#test/harness/databases/database-clients";
 import { getSandboxRemotes } from "#test/harness/databases/names";
 import type { Lab } from "#test/harness/lab/lab";
@@ -178,17 +180,20 @@ describe.each(selectReleases("23.03.1", "sid"))("OVN %s", (release) => {
     expect(flows.filter((flow) => /ecmp_reply_port = \d/.test(flow))).toEqual([]);
   });
 
-  test.each(Object.entries(SAMPLES))("%s changes no flow without evidence", async (name, { evidence }) => {
-    if (!writer.supports(name)) return;
-    expect(await writer.write(name), "the number of rows").toBeGreaterThan(0);
-    const flows = await readFlows(lab);
-    const changes = [
-      ...[...original].filter((flow) => !flows.has(flow)).map((flow) => `- ${flow}`),
-      ...[...flows].filter((flow) => !original.has(flow)).map((flow) => `+ ${flow}`),
-    ];
-    const isExcluded = (flow: string) =>
-      excludesZoneTraffic(/match=\((.*?)\), action=/.exec(flow)?.[1] ?? "");
-    if (evidence === "packets") return;
-    expect(changes.filter((flow) => evidence !== "matches" || !isExcluded(flow))).toEqual([]);
-  });
+  test.each(sampleCases(Object.entries(SAMPLES)))(
+    "%s changes no flow without evidence",
+    async (name, { evidence }) => {
+      if (!writer.supports(name)) return;
+      expect(await writer.write(name), "the number of rows").toBeGreaterThan(0);
+      const flows = await readFlows(lab);
+      const changes = [
+        ...[...original].filter((flow) => !flows.has(flow)).map((flow) => `- ${flow}`),
+        ...[...flows].filter((flow) => !original.has(flow)).map((flow) => `+ ${flow}`),
+      ];
+      const isExcluded = (flow: string) =>
+        excludesZoneTraffic(/match=\((.*?)\), action=/.exec(flow)?.[1] ?? "");
+      if (evidence === "packets") return;
+      expect(changes.filter((flow) => evidence !== "matches" || !isExcluded(flow))).toEqual([]);
+    },
+  );
 });
