@@ -132,14 +132,16 @@ const sbPortBindingCondition: MonitorCondition = {
       Logical_Router_Port: ({ old, new: now }, view) =>
         old !== null &&
         old.name !== now?.name &&
-        view.nbIndexes.switchPortByRouterPort.find(old.name).some(({ name }) => isTransitPort(view, name)),
+        view.nbIndexes.switchPortByRouterPort
+          .find(old.name)
+          .some(({ name }) => namesTransitSwitchPort(view, name)),
     },
     sb: {
       // In a zone that has outgrown the selection by type, the next unrelated binding ends that selection.
       Port_Binding: (change, view) =>
         isOptionChanged(change, PEER_OPTION) &&
         (!selectsRouterBindings(view) ||
-          oldAndNewRows(change).some(({ logical_port: name }) => isTransitPort(view, name))),
+          oldAndNewRows(change).some(({ logical_port: name }) => namesTransitSwitchPort(view, name))),
     },
     icSb: { ...portWatches.icSb, Service_Monitor: () => true },
   },
@@ -153,7 +155,7 @@ const sbPortBindingCondition: MonitorCondition = {
   ],
 };
 
-function isTransitPort({ nbIndexes }: ControllerView, name: string): boolean {
+function namesTransitSwitchPort({ nbIndexes }: ControllerView, name: string): boolean {
   return nbIndexes.switchPortByName.find(name).some(({ _uuid }) => nbIndexes.switchByPort.has(_uuid));
 }
 
