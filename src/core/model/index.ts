@@ -168,6 +168,7 @@ export {
   isTransitPort,
   listAttachedRouters,
   listAttachedTransitSwitches,
+  listMovedTransitPorts,
   listRouterTransitPorts,
   listTransitPorts,
   listTransitSwitchPorts,

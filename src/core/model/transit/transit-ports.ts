@@ -303,22 +303,27 @@ export function findRoutersAffectedByPort(view: ZoneView, change: RowChange<Logi
 }
 
 /**
- * Finds the ports that were added to or removed from a transit switch, and returns the routers connected to
- * those ports. If the switch's `interconn-ts` key changed, returns all routers connected to the switch.
+ * Lists the ports that a change has added to or removed from a transit switch, including deleted ports. If the switch's
+ * `interconn-ts` key has changed, lists all of its ports.
  */
+export function listMovedTransitPorts(
+  change: RowChange<LogicalSwitch>,
+): readonly Uuid<"Logical_Switch_Port">[] {
+  const { old, new: now } = change;
+  const [before, after] = [old, now].map((row) => TRANSIT_SWITCH_KEY.get(row));
+  if (before === undefined && after === undefined) return [];
+  return before === after
+    ? symmetricDifference(old?.ports, now?.ports)
+    : oldAndNewRows(change).flatMap(({ ports }) => ports);
+}
+
+/** Returns the routers that are connected to the ports of `listMovedTransitPorts`. */
 export function findRoutersAffectedBySwitch(
   view: ZoneView,
   change: RowChange<LogicalSwitch>,
   batch: ChangeBatchContext,
 ): readonly string[] {
-  const { old, new: now } = change;
-  const [before, after] = [old, now].map((row) => TRANSIT_SWITCH_KEY.get(row));
-  if (before === undefined && after === undefined) return [];
-  const uuids =
-    before === after
-      ? symmetricDifference(old?.ports, now?.ports)
-      : oldAndNewRows(change).flatMap(({ ports }) => [...ports]);
-  const routers = uuids.flatMap((uuid) => {
+  const routers = listMovedTransitPorts(change).flatMap((uuid) => {
     const port = view.nb.Logical_Switch_Port.get(uuid) ?? batch.getOldRow("nb", "Logical_Switch_Port", uuid);
     return port === undefined ? [] : findPeerRouterIds(view, port);
   });
