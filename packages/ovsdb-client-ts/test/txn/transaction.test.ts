@@ -281,6 +281,26 @@ describe("results", () => {
     expect(replica.table("Keeper").size).toBe(1);
   });
 
+  test("updateIfUnchanged reports only its own rows among mutations and other updates", async () => {
+    const mutated = await makeCage({ label: "mutated" });
+    const deleted = await makeCage({ label: "deleted" });
+    const same = await makeCage({ label: "same" });
+    const changed = await makeCage({ label: "changed" });
+    const txn = replica.transaction();
+    txn.setKey("Cage", mutated, "options", "k", "1");
+    txn.update("Cage", deleted, { number: 7 });
+    for (const uuid of [same, changed]) txn.updateIfUnchanged("Cage", uuid, { number: 7 });
+    await transactExternally(
+      { op: "delete", table: "Cage", where: [["label", "==", "deleted"]] },
+      { op: "update", table: "Cage", where: [["label", "==", "changed"]], row: { number: 1 } },
+    );
+    expect(await txn.commit()).toEqual({
+      status: "committed",
+      uuids: new Map(),
+      skipped: new Set([changed]),
+    });
+  });
+
   test("updateIfUnchanged needs a replicated row that the transaction does not write otherwise", async () => {
     const [first, second] = [await makeCage({ label: "a" }), await makeCage({ label: "b" })];
     const txn = replica.transaction();
