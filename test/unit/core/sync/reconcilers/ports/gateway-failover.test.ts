@@ -2,6 +2,7 @@
 import { describe, expect, test } from "vitest";
 import { joinKey } from "#core/model/index";
 import { gatewayMoveReconciler, newGatewayReconciler } from "#core/sync/reconcilers/ports/gateway-failover";
+import { remoteChassisReconciler } from "#core/sync/reconcilers/ports/remote-chassis";
 import type { FixtureRow, FixtureRows } from "#test/harness/memory/memory-zone";
 import { createZoneView, fixtureUuid } from "#test/harness/memory/memory-zone";
 import { itEnqueues, itPlans, mergeRows, twoZones } from "../support/table-tests.ts";
@@ -74,6 +75,24 @@ function remotePort(binding: IcPort = {}, southbound: SbPort = {}, zone = twoZon
   });
 }
 
+/** Remote port p2 of transit switch ts1, with a switch port of that name in NB. `mark` is the switch's transit switch. */
+function withSwitchPort(
+  mark: string | null,
+  port: FixtureRow<"nb", "Logical_Switch_Port"> = {},
+  southbound: SbPort = {},
+): FixtureRows {
+  return mergeRows(remotePort({ transit_switch: "ts1" }, southbound), {
+    nb: {
+      Logical_Switch: [
+        { name: "ls1", other_config: mark === null ? {} : { "interconn-ts": mark }, ports: ["p2"] },
+      ],
+      Logical_Switch_Port: [{ name: "p2", type: "remote", ...port }],
+    },
+  });
+}
+
+const PINNED = { options: { "requested-chassis": "gw3" } };
+const MOVED = ["sb ~ Port_Binding p2: chassis=gw2"];
 const PUBLISHED = ["icSb ~ Port_Binding p1: gateway=gw1"];
 const UNBOUND = ["sb ~ Port_Binding p2: chassis=-"];
 
@@ -117,7 +136,7 @@ describe("gateway moves", () => {
     {
       name: "a remote port follows its gateway",
       given: remotePort(),
-      operations: ["sb ~ Port_Binding p2: chassis=gw2"],
+      operations: MOVED,
     },
     {
       name: "a remote port without a gateway is unbound",
@@ -141,7 +160,7 @@ describe("gateway moves", () => {
     { name: "a remote port stays while its gateway is unknown", given: remotePort({ gateway: "gw4" }) },
     {
       name: "a remote port with requested-chassis stays",
-      given: remotePort({}, { options: { "requested-chassis": "gw3" } }),
+      given: remotePort({}, PINNED),
     },
     {
       name: "a remote port that was declared in IC-NB stays",
@@ -156,6 +175,11 @@ describe("gateway moves", () => {
       given: remotePort({}, { logical_port: "other" }),
     },
     { name: "a zone without a name moves no port", given: remotePort({}, {}, UNNAMED) },
+    {
+      name: "a remote port follows its gateway while NB is unread",
+      given: remotePort({}, {}, WITHOUT_NB),
+      operations: MOVED,
+    },
   ]);
 
   test("the target of a port is its row and its new chassis, in the database that decides the chassis", () => {
@@ -172,6 +196,30 @@ describe("gateway moves", () => {
     expect(getTarget("p9", remotePort())).toBeNull();
   });
 });
+
+describe.each([gatewayMoveReconciler, remoteChassisReconciler])(
+  "$name and the switch port in NB",
+  (reconciler) => {
+    const isFailover = reconciler === gatewayMoveReconciler;
+    itPlans(reconciler, [
+      { name: "an imported port moves", given: withSwitchPort("ts1"), operations: MOVED },
+      { name: "a port of another transit switch stays", given: withSwitchPort("ts2") },
+      { name: "a remote port of an ordinary switch stays", given: withSwitchPort(null) },
+      { name: "a port that is no longer remote stays", given: withSwitchPort("ts1", { type: "" }) },
+      { name: "a port that is pinned only in NB stays", given: withSwitchPort("ts1", PINNED) },
+      {
+        name: "a port that is pinned only in SB is moved only by the scheduler",
+        given: withSwitchPort("ts1", {}, PINNED),
+        operations: isFailover ? [] : MOVED,
+      },
+      {
+        name: "a port that the NB replica lacks is moved only by a failover",
+        given: remotePort(),
+        operations: isFailover ? MOVED : [],
+      },
+    ]);
+  },
+);
 
 describe("new gateways", () => {
   const zone = (...rows: FixtureRows[]) => mergeRows(twoZones(), ...rows);
