@@ -56,13 +56,34 @@ async function install(cwd: string, ...args: string[]): Promise<void> {
   await run("npm", ["install", ...(await createRegistryOptions()), ...args], { cwd });
 }
 
-/** Creates an empty project and installs the tarball of ovn-ic-tools in it. Returns the project's directory. */
-async function createProject(name: string): Promise<string> {
-  const project = join(directory, name);
+/** Returns the code and the output of the TypeScript examples on a page. */
+function listExamples(page: string): { code: string; output: string }[] {
+  return Array.from(readFileSync(join(repository, page), "utf8").matchAll(EXAMPLE_PATTERN), ({ groups }) => ({
+    code: groups?.["code"] ?? "",
+    output: groups?.["output"] ?? "",
+  }));
+}
+
+/** Installs the tarball of ovn-ic-tools in an empty project, and compiles the programs that use it. */
+async function createProject(): Promise<string> {
+  const project = join(directory, "consumer");
   mkdirSync(project);
   writeFileSync(join(project, "package.json"), JSON.stringify({ private: true, type: "module" }));
   await install(project, (await pack(".")).tarball);
+  writeFileSync(join(project, "use.ts"), LIBRARY_SOURCE);
+  writeFileSync(join(project, "readme.ts"), listExamples("README.md")[0]?.code ?? "");
+  for (const [i, { code }] of listExamples("docs/library.md").entries())
+    writeFileSync(join(project, `example${i}.ts`), code);
+  await compile(project);
   return project;
+}
+
+let sharedProject: Promise<string> | undefined;
+
+/** Returns the directory of the project. The tests share it, because installing and compiling are slow. */
+function getProject(): Promise<string> {
+  sharedProject ??= createProject();
+  return sharedProject;
 }
 
 /** Files whose names change with the layout of the sources, keyed by the line that stands for them. */
@@ -200,14 +221,12 @@ describe("ovn-ic-tools", () => {
   test(
     "loads every declared dependency from node_modules, and the libraries share one typed client",
     async () => {
-      const project = await createProject("dependencies");
+      const project = await getProject();
       const sandbox = await startSandbox({ azs: ["az1"], northd: false });
       onTestFinished(() => sandbox.stop());
       const coverage = join(project, "coverage");
       const options = { cwd: project, env: { ...process.env, ...sandbox.env, NODE_V8_COVERAGE: coverage } };
 
-      writeFileSync(join(project, "use.ts"), LIBRARY_SOURCE);
-      await compile(project);
       expect((await run(process.execPath, ["use.js"], options)).stdout).toBe("0 transit switches\n");
       const commands = [
         "ovn-icctl export >manifest.yaml",
@@ -313,11 +332,8 @@ test(
   async () => {
     const page = join(repository, "docs/library.md");
     const text = readFileSync(page, "utf8");
-    const codes = [...text.matchAll(EXAMPLE_PATTERN)].map(({ groups }) => groups?.["code"] ?? "");
-    expect(codes[0]?.trim().split("\n").length).toBeLessThanOrEqual(8);
-    const project = await createProject("core");
-    for (const [i, code] of codes.entries()) writeFileSync(join(project, `example${i}.ts`), code);
-    await compile(project);
+    expect(listExamples("docs/library.md")[0]?.code.trim().split("\n").length).toBeLessThanOrEqual(8);
+    const project = await getProject();
 
     const sandbox = await startTwoSyncedZones();
     const zone = sandbox.azs.get("az1");
@@ -360,15 +376,11 @@ test(
 test(
   "the library example of README.md compiles and prints the documented output",
   async () => {
-    const [example] = readFileSync(join(repository, "README.md"), "utf8").matchAll(EXAMPLE_PATTERN);
-    const project = await createProject("readme");
-    writeFileSync(join(project, "example.ts"), example?.groups?.["code"] ?? "");
-    await compile(project);
-
+    const project = await getProject();
     const sandbox = await startTwoSyncedZones();
     const env = { ...process.env, ...sandbox.env };
-    const { stdout } = await run(process.execPath, ["example.js"], { cwd: project, env });
-    expect(stdout).toBe(example?.groups?.["output"]);
+    const { stdout } = await run(process.execPath, ["readme.js"], { cwd: project, env });
+    expect(stdout).toBe(listExamples("README.md")[0]?.output);
   },
   PACK_TIMEOUT_MS,
 );
