@@ -5,7 +5,7 @@ import type { Scenario } from "./scenario.ts";
 import { defineScenarioTests } from "./scenarios.ts";
 
 const RUNS_ALL = process.env.OVSDB_TEST_ALL_RBAC === "1";
-const RELEASES = selectReleases("25.03.0", "sid");
+const RELEASES = selectReleases("sid");
 const SAMPLE_INTERVAL = 30;
 
 /** The commands after which az1's controller must write rows that az1's certificate does not cover. */
