@@ -28,6 +28,7 @@ counts=(
   OVSDB_TEST_SCOPE_ROUNDS=30
   OVSDB_TEST_RULE_SETS=10
   OVSDB_TEST_AGE_CHANGES=5000
+  OVSDB_TEST_RUN_FACTOR=4
   OVSDB_TEST_ALL_COMBINATIONS=1
   OVSDB_TEST_ALL_PINGS=1
   OVSDB_TEST_ALL_RBAC=1
@@ -49,7 +50,7 @@ done
 list_files() {
   find "$1" -name '*.long.test.ts'
   printf 'env.%s\n' "${counts[@]%=*}" |
-    grep -rlF -e 'selectReleases(' -e 'scaleRounds(' -e 'sampleCases(' -e RUNS_ALL_COMBINATIONS -f - --include='*.test.ts' "$1"
+    grep -rlF -e 'selectReleases(' -e 'scaleRounds(' -e 'scaleRuns(' -e 'sampleCases(' -e RUNS_ALL_COMBINATIONS -f - --include='*.test.ts' "$1"
 }
 
 files=()

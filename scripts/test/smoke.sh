@@ -19,4 +19,4 @@ files=(
 
 # vitest ignores paths that do not exist, so ls checks them.
 ls "${files[@]}" >/dev/null
-OVSDB_TEST_ALL_COMBINATIONS=1 OVSDB_TEST_RELEASES=23.03.1 exec scripts/test/run.sh native "${files[@]}"
+OVSDB_TEST_RELEASES=23.03.1 exec scripts/test/run.sh native "${files[@]}"

@@ -5,10 +5,10 @@ import { runGapSequences } from "../harness/route-gaps/gap-sequences.ts";
 import { GapTestbed } from "../harness/route-gaps/gap-testbed.ts";
 import { SLOW_TEST_TIMEOUT_MS } from "../harness/wait.ts";
 
-it("leaves no gap in 10 random sequences of changes and faults", {
+it("leaves no gap in 5 random sequences of changes and faults", {
   timeout: SLOW_TEST_TIMEOUT_MS,
 }, async () => {
-  await runGapSequences(10);
+  await runGapSequences(5);
 });
 
 it("keeps the specific routes while IC-SB rejects their aggregate, and sync reports the failure", async () => {

@@ -6,10 +6,10 @@
 export const RUNS_ALL_COMBINATIONS = process.env.OVSDB_TEST_ALL_COMBINATIONS === "1";
 
 /**
- * Returns every fourth case, or all of them in `npm run test:long`. Use it for a table that is too slow for
- * CI, above all if another test already runs its cases. `OVSDB_TEST_SEED` selects another quarter.
+ * Returns one in `interval` cases, or all of them in `npm run test:long`. Use it for a table that is too slow for
+ * CI, above all if another test already runs its cases. `OVSDB_TEST_SEED` selects another sample.
  */
-export function sampleCases<T>(cases: readonly T[]): T[] {
+export function sampleCases<T>(cases: readonly T[], interval = 4): T[] {
   const seed = Number(process.env.OVSDB_TEST_SEED ?? 1);
-  return cases.filter((_, index) => RUNS_ALL_COMBINATIONS || (index + seed) % 4 === 0);
+  return cases.filter((_, index) => RUNS_ALL_COMBINATIONS || (index + seed) % interval === 0);
 }

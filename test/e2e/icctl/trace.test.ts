@@ -4,6 +4,7 @@
  *     vm1 -- hv1 == gw1 ==(ts1)== gw2 == hv2 -- vm2
  */
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
+import { sampleCases } from "#test/harness/combinations";
 import { splitCommandLine } from "#test/harness/command-line";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { OVN_IC_COMMAND, runProgram } from "#test/harness/programs/ic-daemon";
@@ -231,7 +232,8 @@ beforeEach(() => sendPackets(async () => ({ arrives: true, answered: true })), D
 
 test("packets arrive in a healthy deployment", () => compareTraceWithPackets([undefined, undefined]));
 
-test.each(Object.entries(TRACE_CASES))(
+// The tests in test/oracle/analysis/trace compare more cases with packets, on dummy devices.
+test.each(sampleCases(Object.entries(TRACE_CASES), 3))(
   "%s",
   async (_, { breakCommands: breaks, fixCommands: fixes, causes, address, asleep }) => {
     const controller = zones.sandbox.processes.get(`${asleep}/ovn-ic`);

@@ -7,6 +7,7 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vit
 import type { Topology } from "#analysis/topology/model";
 import type { PlatformName } from "#sandbox/layouts/index";
 import { PLATFORM_LAYOUTS } from "#sandbox/layouts/index";
+import { sampleCases } from "#test/harness/combinations";
 import { joinCtlCommands } from "#test/harness/command-line";
 import { startExampleSandbox } from "#test/harness/icctl/example-sandbox";
 import { shareTenants } from "#test/harness/icctl/tenants";
@@ -85,7 +86,7 @@ function listDiagramLabels(page: Page): Promise<string[]> {
   });
 }
 
-test.each([undefined, ...(Object.keys(PLATFORM_LAYOUTS) as PlatformName[])])(
+test.each(sampleCases([undefined, ...(Object.keys(PLATFORM_LAYOUTS) as PlatformName[])]))(
   "every link of the example layout %s opens a view",
   async (platform) => {
     const visited = await followAllLinks(

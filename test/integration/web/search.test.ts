@@ -6,6 +6,7 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vit
 import type { PlatformName } from "#sandbox/layouts/index";
 import { PLATFORM_LAYOUTS } from "#sandbox/layouts/index";
 import { describeTenant } from "#sandbox/layouts/tenants";
+import { sampleCases } from "#test/harness/combinations";
 import { joinCtlCommands } from "#test/harness/command-line";
 import { startExampleSandbox } from "#test/harness/icctl/example-sandbox";
 import { startMonitor } from "#test/harness/icctl/monitor";
@@ -272,7 +273,7 @@ test("a network on a transit router is found, although it has no path", async ()
   expect(await readTraceArguments(page.getByRole("option"), "vm1")).toEqual(["trace", "vm1", "10.77.0.9"]);
 });
 
-test.each([undefined, ...(Object.keys(PLATFORM_LAYOUTS) as PlatformName[])])(
+test.each(sampleCases([undefined, ...(Object.keys(PLATFORM_LAYOUTS) as PlatformName[])]))(
   "in the example layout %s, the search agrees with `trace`, and an unknown address matches no route",
   async (platform) => {
     const env = await startExampleSandbox(platform);

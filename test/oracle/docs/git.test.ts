@@ -1,7 +1,8 @@
-/** Runs the CI scripts of docs/git.md, unchanged, through twelve commits. Real packets judge each of them. */
+/** Runs the CI scripts of docs/git.md, unchanged, through a series of commits. Real packets judge each of them. */
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
+import { RUNS_ALL_COMBINATIONS } from "#test/harness/combinations";
 import { PacketOracle } from "#test/harness/packets/packet-oracle";
 import {
   bfdToleranceCommand,
@@ -57,7 +58,7 @@ async function listArrivals(oracle: PacketOracle) {
   return arrivals;
 }
 
-test("the CI of the guide takes a deployment through twelve commits", { timeout: 600_000 }, async () => {
+test("the CI of the guide takes a deployment through a series of commits", { timeout: 600_000 }, async () => {
   const oracle = await deployTenants();
   const directory = createTempDirectory();
   const env = {
@@ -105,13 +106,16 @@ test("the CI of the guide takes a deployment through twelve commits", { timeout:
   await commit("filter", []);
   await revert(BOTH);
 
-  const active = await findGateway();
-  const standby = active === "az1-gw1" ? "az1-gw2" : "az1-gw1";
-  edit("red", "{ts-red: {}}", `{ts-red: {gateway_chassis: {${standby}: 20, ${active}: 10}}}`);
-  await commit("move", BOTH);
-  expect(await findGateway()).toBe(standby);
-  await revert(BOTH);
-  expect(await findGateway()).toBe(active);
+  // The tests of planning cover gateway moves, renames and offboarding, so only a long run repeats them here.
+  if (RUNS_ALL_COMBINATIONS) {
+    const active = await findGateway();
+    const standby = active === "az1-gw1" ? "az1-gw2" : "az1-gw1";
+    edit("red", "{ts-red: {}}", `{ts-red: {gateway_chassis: {${standby}: 20, ${active}: 10}}}`);
+    await commit("move", BOTH);
+    expect(await findGateway()).toBe(standby);
+    await revert(BOTH);
+    expect(await findGateway()).toBe(active);
+  }
 
   edit("red", "az2: {routers: {", "az2: {routers: {blue: {transit_switches: {ts-red: {}}}, ");
   const [entry = ""] = (await run("sh ci/check.sh", 1)).match(/\{identity: .*\}/) ?? [];
@@ -125,19 +129,21 @@ test("the CI of the guide takes a deployment through twelve commits", { timeout:
   await revert(BOTH);
   expect(await exportAll()).toBe(onboarded);
 
-  edit("red", "name: red", "name: crimson\nrenamed_from: red");
-  await commit("rename", BOTH);
-  await run("git revert --no-commit HEAD && sh ci/check.sh", 1);
-  await run("git revert --abort && rm tenants/blue.yaml && sh ci/apply.sh", 6);
-  expect(await listArrivals(oracle)).toEqual(BOTH);
+  if (RUNS_ALL_COMBINATIONS) {
+    edit("red", "name: red", "name: crimson\nrenamed_from: red");
+    await commit("rename", BOTH);
+    await run("git revert --no-commit HEAD && sh ci/check.sh", 1);
+    await run("git revert --abort && rm tenants/blue.yaml && sh ci/apply.sh", 6);
+    expect(await listArrivals(oracle)).toEqual(BOTH);
 
-  write("blue", "version: 1\nname: blue\n");
-  await commit("offboard", ["red to red"]);
-  await revert(BOTH);
-  await revert(["red to red"]);
-  await run("rm tenants/blue.yaml");
-  await commit("clean", ["red to red"]);
-  expect(await run("git rev-list --count HEAD")).toBe("12\n");
+    write("blue", "version: 1\nname: blue\n");
+    await commit("offboard", ["red to red"]);
+    await revert(BOTH);
+    await revert(["red to red"]);
+    await run("rm tenants/blue.yaml");
+    await commit("clean", ["red to red"]);
+    expect(await run("git rev-list --count HEAD")).toBe("12\n");
+  }
 
   await run("sh ci/drift.sh");
   await oracle.change(["az1 set Logical_Router red options:ic-route-deny-learn=10.0.0.0/8"]);

@@ -53,7 +53,7 @@ function compareFindings(name: string, code: string, partial: DoctorReport, comp
   expect.soft(hidden.map(describe), `hidden ${name}`).toEqual([]);
 }
 
-test.each(sampleCases(CASES))(
+test.each(sampleCases(CASES, 8))(
   "absent IC databases add no finding and no loss to $code (case %$)",
   ({ code, mutate }) => {
     let fixture = new DeploymentFixture();

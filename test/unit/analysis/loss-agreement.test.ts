@@ -23,7 +23,7 @@ test("the baseline of the cases has working paths", () => {
   ]);
 });
 
-test.each(sampleCases(CASES))(
+test.each(sampleCases(CASES, 8))(
   "snapshot diff, --baseline, the monitor and trace agree about $code (case %$)",
   ({ code, mutate }) => {
     const applyTo = (fixture: DeploymentFixture) => {

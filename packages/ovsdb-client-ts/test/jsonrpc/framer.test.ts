@@ -6,6 +6,7 @@ import { Framer } from "../../src/jsonrpc/framer.ts";
 import type { JsonValue } from "../../src/jsonrpc/json.ts";
 import { parseJson, stringifyJson } from "../../src/jsonrpc/json.ts";
 import { ProtocolError } from "../../src/support/errors.ts";
+import { scaleRuns } from "../fixtures/runs.ts";
 import { jsonArbitrary } from "./arbitraries.ts";
 
 function frame(chunks: Iterable<Uint8Array>, options?: FramerOptions): JsonValue[] {
@@ -65,7 +66,7 @@ describe("messages", () => {
         expect(frame(cut(bytes, sizes))).toEqual(messages);
       },
     );
-    fc.assert(property, { numRuns: 500 });
+    fc.assert(property, { numRuns: scaleRuns(150) });
   });
 
   test("are decoded from a chunk with several, and empty chunks are ignored", () => {
@@ -175,7 +176,7 @@ describe("large messages, decoded in batches", () => {
         deepStrictEqual(frame(cut(Buffer.from(mutated), [size])), [expected]);
       },
     );
-    fc.assert(property, { numRuns: 400 });
+    fc.assert(property, { numRuns: scaleRuns(100) });
   });
 });
 

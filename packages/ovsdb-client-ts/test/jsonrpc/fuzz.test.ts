@@ -2,9 +2,12 @@ import { setImmediate as turn } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { stringifyJson } from "../../src/jsonrpc/json.ts";
 import { ConnectionError, ProtocolError } from "../../src/support/errors.ts";
+import { scaleRuns } from "../fixtures/runs.ts";
 import { createScriptedConnection } from "./scripted-connection.ts";
 
-test("3000 mutated messages at worst close the connection", async () => {
+const MESSAGE_COUNT = scaleRuns(750);
+
+test(`${MESSAGE_COUNT} mutated messages at worst close the connection`, async () => {
   const messages = [
     stringifyJson({
       id: 1,
@@ -25,7 +28,7 @@ test("3000 mutated messages at worst close the connection", async () => {
     return (seed >>> 8) % below;
   };
   const outcomes = { settled: 0, protocol: 0, connection: 0 };
-  for (let i = 0; i < 3000; i++) {
+  for (let i = 0; i < MESSAGE_COUNT; i++) {
     const bytes = Buffer.from(messages.join(""));
     for (let n = 1 + random(3); n > 0; n--) mutate(bytes, random);
     const { connection, stream, closed } = createScriptedConnection();
@@ -45,10 +48,10 @@ test("3000 mutated messages at worst close the connection", async () => {
     if (error instanceof ProtocolError) outcomes.protocol++;
     else if (error instanceof ConnectionError) outcomes.connection++;
   }
-  expect(outcomes.settled).toBe(3000);
-  expect(outcomes.protocol + outcomes.connection).toBe(3000);
-  expect(outcomes.protocol).toBeGreaterThan(300);
-  expect(outcomes.connection).toBeGreaterThan(30);
+  expect(outcomes.settled).toBe(MESSAGE_COUNT);
+  expect(outcomes.protocol + outcomes.connection).toBe(MESSAGE_COUNT);
+  expect(outcomes.protocol).toBeGreaterThan(MESSAGE_COUNT / 10);
+  expect(outcomes.connection).toBeGreaterThan(MESSAGE_COUNT / 100);
 }, 120_000);
 
 function mutate(bytes: Buffer, random: (below: number) => number): void {

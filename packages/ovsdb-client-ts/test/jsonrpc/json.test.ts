@@ -2,6 +2,7 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { parseJsonWithBigInt } from "../../src/jsonrpc/bigint-parser.ts";
 import { parseJson, stringifyJson } from "../../src/jsonrpc/json.ts";
+import { scaleRuns } from "../fixtures/runs.ts";
 import { jsonArbitrary } from "./arbitraries.ts";
 
 test("values round-trip, including number types", () => {
@@ -10,7 +11,7 @@ test("values round-trip, including number types", () => {
       expect(parseJson(stringifyJson(value))).toStrictEqual(value);
       expect(parseJsonWithBigInt(stringifyJson(value))).toStrictEqual(value);
     }),
-    { numRuns: 2000 },
+    { numRuns: scaleRuns(500) },
   );
 });
 
@@ -34,7 +35,7 @@ test("the bigint parser agrees with JSON.parse on text without long integers", (
     fc.property(mutated, (text) => {
       expect(outcome(parseJsonWithBigInt, text)).toStrictEqual(outcome(JSON.parse, text));
     }),
-    { numRuns: 5000 },
+    { numRuns: scaleRuns(1250) },
   );
 });
 

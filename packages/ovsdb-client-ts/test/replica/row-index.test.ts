@@ -6,6 +6,7 @@ import { OvsdbClient } from "ovsdb-client-ts";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { Server } from "../fixtures/index.ts";
 import { startStandalone } from "../fixtures/index.ts";
+import { scaleRuns } from "../fixtures/runs.ts";
 import type { Zoo } from "../fixtures/zoo.ts";
 import { zoo } from "../fixtures/zoo.ts";
 
@@ -106,7 +107,7 @@ test("find the same rows as a table scan", async () => {
         check();
       }
     }),
-    { numRuns: 60 },
+    { numRuns: scaleRuns(15) },
   );
   replica.close();
 });

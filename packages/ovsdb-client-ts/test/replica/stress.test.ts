@@ -10,6 +10,7 @@ import { OvsdbClient } from "ovsdb-client-ts";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { Server } from "../fixtures/index.ts";
 import { startCluster, startProxy, startStandalone } from "../fixtures/index.ts";
+import { scaleRuns } from "../fixtures/runs.ts";
 import type { Zoo } from "../fixtures/zoo.ts";
 import { zoo } from "../fixtures/zoo.ts";
 
@@ -141,7 +142,7 @@ test.each(["standalone", "cluster"])("%s", async (kind) => {
           await client.close();
         }
       }),
-      { numRuns: 40, endOnFailure: true },
+      { numRuns: scaleRuns(15), endOnFailure: true },
     );
   } finally {
     await proxy.stop();

@@ -8,6 +8,7 @@ import { OvsdbClient } from "ovsdb-client-ts";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { Server } from "../fixtures/index.ts";
 import { startStandalone } from "../fixtures/index.ts";
+import { scaleRuns } from "../fixtures/runs.ts";
 import type { Zoo } from "../fixtures/zoo.ts";
 import { zoo } from "../fixtures/zoo.ts";
 
@@ -194,7 +195,7 @@ describe.each([
         expect(contents(mergedRow)).toEqual(contents(separateRow));
         if (what === "a replicated row") expect(replica.table("Cage").get(mergedRow)).toEqual(foreseen);
       }),
-      { numRuns: 300 },
+      { numRuns: scaleRuns(75) },
     );
   });
 
@@ -215,7 +216,7 @@ describe.each([
         if (result.status !== "committed") throw new Error(result.status);
         expect(contents(result.uuids.get(inserted) ?? "")).toEqual(contents(separateRow));
       }),
-      { numRuns: 100 },
+      { numRuns: scaleRuns(25) },
     );
   });
 });

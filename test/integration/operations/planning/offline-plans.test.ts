@@ -100,7 +100,7 @@ async function describeDryRun(operation: Operation, session: ChangeSession) {
   return { status: result.status, code, rows, ...plan };
 }
 
-const ROUNDS = RUNS_ALL_COMBINATIONS ? 200 : 12;
+const ROUNDS = RUNS_ALL_COMBINATIONS ? 200 : 5;
 
 test("random changes have the same plan, impact and problems on a snapshot", {
   timeout: SLOW_TEST_TIMEOUT_MS,

@@ -3,6 +3,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { describePort } from "#analysis/reachability/ends/port-traits";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { expectPathsOfEveryPair } from "#test/harness/analysis/every-pair";
+import { sampleCases } from "#test/harness/combinations";
 import { DatabaseClients } from "#test/harness/databases/database-clients";
 import { getSandboxRemotes } from "#test/harness/databases/names";
 import { readLabState } from "#test/harness/deployment/lab-state";
@@ -76,7 +77,7 @@ test("each mutation of the second of two equal networks has the results of traci
   const rows = await saveRows(clients, "az2.nb");
   const instances = listInstances(rows);
   expect(instances.length).toBeGreaterThan(60);
-  for (const { description, commands } of instances) {
+  for (const { description, commands } of sampleCases(instances)) {
     // An undo can recreate a port, which its chassis must bind again.
     await expect
       .poll(async () => new Set(listTraits(await readLabState(lab))).size, { timeout: 60_000 })

@@ -12,7 +12,7 @@ import { MutationTestbed } from "./mutation-testbed.ts";
 import type { MutationResult, RecordedCase } from "./run-mutations.ts";
 import { judgeCase, selectSample } from "./run-mutations.ts";
 import { runPairs } from "./run-pairs.ts";
-import { recordSample, SHORT_SAMPLE } from "./samples.ts";
+import { QUICK_SAMPLE, recordSample, SHORT_SAMPLE } from "./samples.ts";
 import { checkStateTables, formatStateTables, listWorseCells, readStateTables } from "./state-tables.ts";
 import { formatResult } from "./summary.ts";
 
@@ -27,13 +27,14 @@ const PAIRED_SETTINGS = [
   "nb.Logical_Switch_Port.options:router-port",
 ];
 const PAIR_COUNT = 3;
+const SAMPLE = RUNS_ALL_COMBINATIONS ? SHORT_SAMPLE : QUICK_SAMPLE;
 
-describe("the short sample", () => {
+describe(`the ${SAMPLE.name} sample`, () => {
   let recorded: RecordedCase[];
   let results: MutationResult[];
 
   beforeAll(async () => {
-    recorded = await recordSample(SHORT_SAMPLE);
+    recorded = await recordSample(SAMPLE);
     results = recorded.map(judgeCase);
   }, INSTALL_TIMEOUT_MS);
 
@@ -53,35 +54,35 @@ describe("the short sample", () => {
       ({ setting, recording }) =>
         setting !== "incident.ipv4-only-zone" && recording.failedAfterSuggestion !== undefined,
     );
-    expect(undone.map(({ setting }) => setting)).toMatchInlineSnapshot(`
-      [
-        "nb.Logical_Router.policies",
-        "nb.Logical_Router_Port.enabled",
-        "nb.Logical_Router.policies",
-        "nb.NB_Global.options:ic-route-learn",
-        "nb.NB_Global.options:default_acl_drop",
-      ]
-    `);
+    expect(undone.map(({ setting }) => setting)).toEqual([
+      ...(SAMPLE === SHORT_SAMPLE ? ["nb.Logical_Router.policies", "nb.Logical_Router_Port.enabled"] : []),
+      "nb.Logical_Router.policies",
+      "nb.NB_Global.options:ic-route-learn",
+      "nb.NB_Global.options:default_acl_drop",
+    ]);
     for (const { description, recording } of undone)
       expect.soft(recording.failedAfterSuggestion, description).toEqual([]);
   });
 
   test("no cell is worse than in the committed tables", () => {
-    expect(checkStateTables(SHORT_SAMPLE, results)).toEqual([]);
+    expect(checkStateTables(SAMPLE, results)).toEqual([]);
   });
 
-  test("a status in which no zone ever fails has a miss, and a worse cell in both tables", async () => {
-    const replay = await loadJudges(NO_ZONE_FAILS);
-    // A replay is expensive, and the cases that fail in both tables are sufficient.
-    const judgements = results.map((result, i) =>
-      result.states.withoutBaseline === "failed" && recorded[i] ? replay(recorded[i].recording) : result,
-    );
-    expect(judgements.flatMap(listMisses)).toContain(NO_ZONE_FAILS.caughtBy);
-    expect(listWorseCells(readStateTables(SHORT_SAMPLE), formatStateTables(judgements))).toEqual([
-      expect.stringMatching(/^outage without a baseline: \d+ degraded/),
-      expect.stringMatching(/^outage with a baseline: \d+ degraded/),
-    ]);
-  });
+  testIf(SAMPLE === SHORT_SAMPLE)(
+    "a status in which no zone ever fails has a miss, and a worse cell in both tables",
+    async () => {
+      const replay = await loadJudges(NO_ZONE_FAILS);
+      // A replay is expensive, and the cases that fail in both tables are sufficient.
+      const judgements = results.map((result, i) =>
+        result.states.withoutBaseline === "failed" && recorded[i] ? replay(recorded[i].recording) : result,
+      );
+      expect(judgements.flatMap(listMisses)).toContain(NO_ZONE_FAILS.caughtBy);
+      expect(listWorseCells(readStateTables(SAMPLE), formatStateTables(judgements))).toEqual([
+        expect.stringMatching(/^outage without a baseline: \d+ degraded/),
+        expect.stringMatching(/^outage with a baseline: \d+ degraded/),
+      ]);
+    },
+  );
 });
 
 testIf(RUNS_ALL_COMBINATIONS)(
@@ -104,15 +105,19 @@ testIf(RUNS_ALL_COMBINATIONS)(
   },
 );
 
-test("a new deployment has no option of NB_Global that a mutation has set", {
-  timeout: INSTALL_TIMEOUT_MS,
-}, async () => {
-  const testbed = await MutationTestbed.start("23.03.1");
-  onTestFinished(() => testbed.stop());
-  await testbed.deploy(1);
-  const commands = ["az1.nb set NB_Global . options:use_common_zone=true"];
-  await testbed.apply({ kind: "deliberate", description: "a global option", commands });
-  await testbed.redeploy();
-  const row = testbed.rows.find(({ database, table }) => database === "az1.nb" && table === "NB_Global");
-  expect(row?.map("options").has("use_common_zone")).toBe(false);
-});
+testIf(RUNS_ALL_COMBINATIONS)(
+  "a new deployment has no option of NB_Global that a mutation has set",
+  {
+    timeout: INSTALL_TIMEOUT_MS,
+  },
+  async () => {
+    const testbed = await MutationTestbed.start("23.03.1");
+    onTestFinished(() => testbed.stop());
+    await testbed.deploy(1);
+    const commands = ["az1.nb set NB_Global . options:use_common_zone=true"];
+    await testbed.apply({ kind: "deliberate", description: "a global option", commands });
+    await testbed.redeploy();
+    const row = testbed.rows.find(({ database, table }) => database === "az1.nb" && table === "NB_Global");
+    expect(row?.map("options").has("use_common_zone")).toBe(false);
+  },
+);

@@ -54,6 +54,12 @@ export const SHORT_SAMPLE: Sample = {
   ],
 };
 
+/** The part of the short sample that CI runs. */
+export const QUICK_SAMPLE: Sample = {
+  name: "quick",
+  runs: SHORT_SAMPLE.runs.filter(({ release }) => release === "sid"),
+};
+
 const ROUTING_SETTINGS = [
   "nb.NB_Global.options:ic-route-adv",
   "nb.NB_Global.options:ic-route-denylist",

@@ -153,7 +153,7 @@ export function defineLayoutTests(release: OvnRelease, runsAll: boolean): void {
     });
 
   if (release === "sid" || runsAll)
-    test.each(PLATFORMS)(
+    test.each(PLATFORMS.filter((platform) => runsAll || platform === "kube-ovn"))(
       `%s with OVN ${release} and a wide aggregate drops only unused addresses, and doctor warns about them`,
       async (platform) => {
         const [zone, peer] = await buildLayout(platform, "ovn-ic-tools");
@@ -218,8 +218,11 @@ export function defineLayoutTests(release: OvnRelease, runsAll: boolean): void {
           inject,
         } = fault;
         if (!platforms.includes(platform)) continue;
-        const turn = (index + platforms.indexOf(platform)) % CONTROLLERS.length;
-        if (!runsAll && controller !== CONTROLLERS[turn]) continue;
+        // The platforms and the controllers take turns, so that each fault runs once.
+        const hasTurn =
+          platform === platforms[index % platforms.length] &&
+          controller === CONTROLLERS[index % CONTROLLERS.length];
+        if (!runsAll && !hasTurn) continue;
         test(`doctor reports ${check} first after ${title}, and status agrees`, async () => {
           await inject(deployment, ...(await buildLayout(platform, controller)));
           await deployment.settle();

@@ -17,6 +17,7 @@ import {
 } from "#test/harness/packets/topology";
 import { INSTALL_TIMEOUT_MS, isAtLeast } from "#test/harness/programs/ovn-releases";
 import { selectReleases } from "#test/harness/select-releases";
+import { testIf } from "#test/harness/test-if";
 import { waitUntil } from "#test/harness/wait";
 import { compareDeployedFlows, compareFlows, formatComparison, listCauses } from "./compare-packets.ts";
 
@@ -437,6 +438,9 @@ describe.each(selectReleases("23.03.1", "sid"))("OVN %s", (release) => {
       ).toEqual(expected.map((verdict) => [verdict, verdict === "unknown" ? verdict : "agreement"]));
     });
 
+  /** Defines a test whose result is the same on all releases. */
+  const itOnce = testIf(RUNS_ALL_COMBINATIONS || release !== "23.03.1");
+
   it.each([
     ["drops the backend", ["100 'ip4.dst == 10.2.1.10' drop"]],
     [
@@ -470,7 +474,7 @@ describe.each(selectReleases("23.03.1", "sid"))("OVN %s", (release) => {
       expect([packets.works, trace.verdict]).toEqual([true, verdict]);
   });
 
-  it("the verdict for a multicast group is unknown, and no reply is traced", async () => {
+  itOnce("the verdict for a multicast group is unknown, and no reply is traced", async () => {
     const relay = [1, 2].flatMap((n) => [
       `az${n} set Logical_Router lr${n} options:mcast_relay=true`,
       `az${n} set Logical_Router_Port lr${n}-ts1 options:mcast_flood=true`,
@@ -483,7 +487,7 @@ describe.each(selectReleases("23.03.1", "sid"))("OVN %s", (release) => {
     expect(comparisons.map(({ trace }) => trace)).toMatchObject([expected, expected]);
   });
 
-  it("a peer's NAT address works as a next hop, and gives a warning and an unknown verdict", async () => {
+  itOnce("a peer's NAT address works as a next hop, and gives a warning and an unknown verdict", async () => {
     await oracle.deploy(
       twoZoneDeployment([
         "az2 lr-nat-add lr2 dnat_and_snat 169.254.1.52 10.2.1.99",
@@ -503,31 +507,34 @@ describe.each(selectReleases("23.03.1", "sid"))("OVN %s", (release) => {
     expect(results).toEqual([["reachable"], ["unknown", "warning"]]);
   });
 
-  it("a VLAN network is routed by the transit port's gateway, unless the router has a second gateway port", async () => {
-    const deployment = twoZoneDeployment(
-      [
-        ...networkCommands(1, 9),
-        ...localnetCommands(1),
-        "az1 set Logical_Router_Port lr1-ls1-9 options:reside-on-redirect-chassis=true",
-      ],
-      [createHost(1, 9, 2)],
-    );
-    const observe = async () => ({
-      works: (await oracle.send({ from: "vm1-9", to: "10.1.1.10", protocol: "icmp" })).works,
-      findings: runChecks(await readLabState(oracle.lab), [vlanRoutingChanged]).findings.length,
-    });
-    // Start without the mapping: on 23.03.1, the flow still worked just after a deployment that had it.
-    await oracle.deploy({
-      ...deployment,
-      chassisSettings: { "az1-gw1": { "ovn-bridge-mappings": "other:br-ex" } },
-    });
-    expect(await observe()).toEqual({ works: false, findings: 1 });
-    // The gateway still lacks the mapping, so the flow can work only if the option is ignored.
-    await oracle.change([...networkCommands(1, 8), "az1 lrp-set-gateway-chassis lr1-ls1-8 az1-gw1"]);
-    expect(await observe()).toEqual({ works: true, findings: 1 });
-    await oracle.deploy(deployment);
-    expect(await observe()).toEqual({ works: true, findings: 0 });
-  });
+  itOnce(
+    "a VLAN network is routed by the transit port's gateway, unless the router has a second gateway port",
+    async () => {
+      const deployment = twoZoneDeployment(
+        [
+          ...networkCommands(1, 9),
+          ...localnetCommands(1),
+          "az1 set Logical_Router_Port lr1-ls1-9 options:reside-on-redirect-chassis=true",
+        ],
+        [createHost(1, 9, 2)],
+      );
+      const observe = async () => ({
+        works: (await oracle.send({ from: "vm1-9", to: "10.1.1.10", protocol: "icmp" })).works,
+        findings: runChecks(await readLabState(oracle.lab), [vlanRoutingChanged]).findings.length,
+      });
+      // Start without the mapping: on 23.03.1, the flow still worked just after a deployment that had it.
+      await oracle.deploy({
+        ...deployment,
+        chassisSettings: { "az1-gw1": { "ovn-bridge-mappings": "other:br-ex" } },
+      });
+      expect(await observe()).toEqual({ works: false, findings: 1 });
+      // The gateway still lacks the mapping, so the flow can work only if the option is ignored.
+      await oracle.change([...networkCommands(1, 8), "az1 lrp-set-gateway-chassis lr1-ls1-8 az1-gw1"]);
+      expect(await observe()).toEqual({ works: true, findings: 1 });
+      await oracle.deploy(deployment);
+      expect(await observe()).toEqual({ works: true, findings: 0 });
+    },
+  );
 
   const hasQosMarks = isAtLeast(release, "24.03");
 
@@ -554,21 +561,24 @@ describe.each(selectReleases("23.03.1", "sid"))("OVN %s", (release) => {
       expect(await send(`az2 qos-add ls2-1 to-lport 10 'outport == "vm2-1"' mark=7`)).toEqual(delivered);
     });
 
-  it("an unmarked flow is lost and unknown only if the chassis that marks other packets also applies SNAT", async () => {
-    const policy = "az1 lr-policy-add lr1 10 'ip4.dst == 10.2.1.11' allow pkt_mark=7";
-    await oracle.deploy(twoZoneDeployment([...networkCommands(1, 2), policy], [createHost(1, 2, 1)]));
-    const sendAfterMarked = async (from: string) => {
-      const flows = ["10.2.1.11", "10.2.1.10"].map(
-        (to): PacketFlow => ({ from, to, protocol: "udp", port: 80 }),
-      );
-      const [, unmarked] = await compareDeployedFlows(oracle, flows);
-      return [unmarked?.packets.works, unmarked?.trace.verdict];
-    };
-    expect(await sendAfterMarked("vm1-2")).toEqual([true, "reachable"]);
-    await oracle.change(["az1 lr-nat-add lr1 snat 169.254.1.1 10.1.0.0/16"]);
-    expect(await sendAfterMarked("vm1-2")).toEqual([false, "unknown"]);
-    expect(await sendAfterMarked("vm1-1")).toEqual([true, "reachable"]);
-  });
+  itOnce(
+    "an unmarked flow is lost and unknown only if the chassis that marks other packets also applies SNAT",
+    async () => {
+      const policy = "az1 lr-policy-add lr1 10 'ip4.dst == 10.2.1.11' allow pkt_mark=7";
+      await oracle.deploy(twoZoneDeployment([...networkCommands(1, 2), policy], [createHost(1, 2, 1)]));
+      const sendAfterMarked = async (from: string) => {
+        const flows = ["10.2.1.11", "10.2.1.10"].map(
+          (to): PacketFlow => ({ from, to, protocol: "udp", port: 80 }),
+        );
+        const [, unmarked] = await compareDeployedFlows(oracle, flows);
+        return [unmarked?.packets.works, unmarked?.trace.verdict];
+      };
+      expect(await sendAfterMarked("vm1-2")).toEqual([true, "reachable"]);
+      await oracle.change(["az1 lr-nat-add lr1 snat 169.254.1.1 10.1.0.0/16"]);
+      expect(await sendAfterMarked("vm1-2")).toEqual([false, "unknown"]);
+      expect(await sendAfterMarked("vm1-1")).toEqual([true, "reachable"]);
+    },
+  );
 
   it("a VIP with a health check uses a backend only if it is mapped and not offline", async () => {
     const vip = "10.1.8.1:80";
@@ -600,31 +610,34 @@ describe.each(selectReleases("23.03.1", "sid"))("OVN %s", (release) => {
     }
   });
 
-  it("a request for a host without a port is external, unless an ACL or a bridge mapping stops it", async () => {
-    const host = createHost(1, 9, null);
-    await oracle.deploy(
-      twoZoneDeployment(
-        [
-          ...UPLINK,
-          ...localnetCommands(1),
-          "az1 lsp-del vm1-9",
-          `az1 static-mac-binding-add lr1-ls1-9 10.1.9.10 ${host.mac}`,
-          `az1 acl-add ls1-9 to-lport 100 'outport == "localnet1" && udp' drop`,
-        ],
-        [host],
-      ),
-    );
-    const send = async (protocol: PacketFlow["protocol"]) =>
-      (await compareDeployedFlows(oracle, [{ from: "vm2-1", to: "10.1.9.10", protocol, port: 80 }])).flatMap(
-        ({ packets, trace }) => [packets.request?.host, trace.verdict, ...listCauses(trace, true)],
+  itOnce(
+    "a request for a host without a port is external, unless an ACL or a bridge mapping stops it",
+    async () => {
+      const host = createHost(1, 9, null);
+      await oracle.deploy(
+        twoZoneDeployment(
+          [
+            ...UPLINK,
+            ...localnetCommands(1),
+            "az1 lsp-del vm1-9",
+            `az1 static-mac-binding-add lr1-ls1-9 10.1.9.10 ${host.mac}`,
+            `az1 acl-add ls1-9 to-lport 100 'outport == "localnet1" && udp' drop`,
+          ],
+          [host],
+        ),
       );
-    expect(await send("tcp")).toEqual(["vm1-9", "external"]);
-    expect(await send("udp")).toEqual([undefined, "unreachable", "acl"]);
-    await oracle.change(["az1 lsp-set-options localnet1 network_name=other"]);
-    expect(await send("tcp")).toEqual([undefined, "unreachable", "no-bridge-mapping"]);
-  });
+      const send = async (protocol: PacketFlow["protocol"]) =>
+        (
+          await compareDeployedFlows(oracle, [{ from: "vm2-1", to: "10.1.9.10", protocol, port: 80 }])
+        ).flatMap(({ packets, trace }) => [packets.request?.host, trace.verdict, ...listCauses(trace, true)]);
+      expect(await send("tcp")).toEqual(["vm1-9", "external"]);
+      expect(await send("udp")).toEqual([undefined, "unreachable", "acl"]);
+      await oracle.change(["az1 lsp-set-options localnet1 network_name=other"]);
+      expect(await send("tcp")).toEqual([undefined, "unreachable", "no-bridge-mapping"]);
+    },
+  );
 
-  it("a disabled localnet port loses the packets between the chassis of its switch", async () => {
+  itOnce("a disabled localnet port loses the packets between the chassis of its switch", async () => {
     await oracle.deploy(twoZoneDeployment([...UPLINK, ...localnetCommands(1)], [createHost(1, 9, 2)]));
     const send = async () =>
       (await compareDeployedFlows(oracle, [{ from: "vm2-1", to: "10.1.9.10", protocol: "icmp" }])).flatMap(

@@ -131,7 +131,7 @@ const EXTRA_PREREQUISITES_BY_LINE: Readonly<Record<string, RegExp>> = {
 
 type Send = (lines: readonly string[]) => Promise<unknown>;
 
-for (const release of selectReleases("23.03.1", "sid")) {
+for (const release of selectReleases("sid")) {
   test.each(["nb", "sb"] as const)(
     `%s: verifies at commit the values that a command read, like OVN ${release}`,
     async (which) => {

@@ -84,12 +84,14 @@ describe("a mixed deployment", () => {
     return history;
   }
 
+  let uniform: string[][] | undefined;
+
   it.each(DEPLOYMENTS)(
     "az1 $az1, az2 $az2, az3 $az3",
     { timeout: 2 * WAIT_TIMEOUT_MS },
     async (deployment) => {
       const mixed = await runSteps((zone) => deployment[zone] ?? "ovn-ic-tools");
-      const uniform = await runSteps(() => "ovn-ic-tools");
+      uniform ??= await runSteps(() => "ovn-ic-tools");
       for (const [i, commands] of STEPS.entries()) {
         expect(
           diffRows(uniform[i] ?? [], mixed[i] ?? [], ["ovn-ic-tools only", "mixed"]),

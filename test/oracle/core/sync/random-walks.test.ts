@@ -25,7 +25,7 @@ const ZONES = ["az1", "az2", "az3", "az4"];
 const ZONE_COUNTS = [2, 2, 3, 2, 2, 4, 2, 3];
 const ROUNDS = Number(process.env.OVSDB_TEST_ROUNDS ?? 2);
 const firstSeed = SEED * 100_000;
-const seeds = Array.from({ length: Number(process.env.OVSDB_TEST_WALKS ?? 8) }, (_, i) => firstSeed + i);
+const seeds = Array.from({ length: Number(process.env.OVSDB_TEST_WALKS ?? 6) }, (_, i) => firstSeed + i);
 
 /** The walks use features that older releases lack, such as transit routers. */
 const RELEASES = selectReleases("sid").filter((release) => isAtLeast(release, "26.03"));

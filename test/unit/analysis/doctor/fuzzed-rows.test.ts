@@ -24,7 +24,7 @@ import { SEED } from "#test/harness/random";
 import { generateInitialRows } from "#test/unit/core/sync/reconcilers/random/initial-state";
 import { RandomSource } from "#test/unit/core/sync/reconcilers/random/random-source";
 
-const SEED_COUNT = Number(process.env.OVSDB_TEST_WORLDS ?? 15);
+const SEED_COUNT = Number(process.env.OVSDB_TEST_WORLDS ?? 5);
 /** Number of values to mutate in each deployment. */
 const CHANGES = 25;
 

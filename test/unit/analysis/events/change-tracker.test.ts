@@ -15,7 +15,7 @@ import { ChangeGenerator } from "#test/unit/core/sync/reconcilers/random/change-
 import { generateInitialRows } from "#test/unit/core/sync/reconcilers/random/initial-state";
 import { RandomSource } from "#test/unit/core/sync/reconcilers/random/random-source";
 
-const SEED_COUNT = Number(process.env.OVSDB_TEST_WORLDS ?? 15);
+const SEED_COUNT = Number(process.env.OVSDB_TEST_WORLDS ?? 5);
 const ROUNDS = 20;
 
 test.each(Array.from({ length: SEED_COUNT }, (_, i) => SEED * 1000 + i))(

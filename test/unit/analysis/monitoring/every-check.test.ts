@@ -24,7 +24,7 @@ import {
 beforeEach(() => void vi.useFakeTimers({ toFake: ["performance"] }));
 afterEach(() => void vi.useRealTimers());
 
-test.each(sampleCases(CASES))(
+test.each(sampleCases(CASES, 8))(
   "the fault of $code gives the findings of doctor, and its repair clears them (case %$)",
   ({ mutate }) => {
     const follower = new Follower();
@@ -40,7 +40,7 @@ test.each(sampleCases(CASES))(
   },
 );
 
-test.each(sampleCases(CASES))(
+test.each(sampleCases(CASES, 8))(
   "a new monitor has the states and findings of a direct read for $code (case %$)",
   ({ mutate }) => {
     const deployment = buildDeployment(mutate);
@@ -56,7 +56,7 @@ test.each(sampleCases(CASES))(
 );
 
 describe.each(["icNb", "icSb"] as const)("without %s", (database) => {
-  test.each(sampleCases(CASES))(
+  test.each(sampleCases(CASES, 8))(
     "a monitor agrees with a direct read for $code at its start, after the outage, and in the next (case %$)",
     ({ mutate }) => {
       const deployment = buildDeployment(mutate);

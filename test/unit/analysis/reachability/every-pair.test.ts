@@ -1,5 +1,6 @@
 // Compares the analysis with a full trace of every pair. OVSDB_TEST_RULE_SETS sets the number of random hubs of each kind.
 import { describe, expect, test } from "vitest";
+import { sampleCases } from "#test/harness/combinations";
 import { analyzeReachability } from "#analysis/reachability/index";
 import {
   expectAssertionsOfEveryPair,
@@ -40,7 +41,7 @@ test.each(Object.keys(RULES).map((rules, i) => [SEPARATED[(2 * i) % 3] ?? "tags"
   },
 );
 
-describe.each(KINDS)("a hub with %s", (separation) => {
+describe.each<Separation>(["mesh", ...sampleCases(SEPARATED)])("a hub with %s", (separation) => {
   const seeds = Array.from({ length: COUNT }, (_, i) => KINDS.length * i + KINDS.indexOf(separation));
 
   test.each(seeds)("and random rules %i has the results of tracing every pair", async (seed) => {

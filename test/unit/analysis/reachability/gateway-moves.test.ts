@@ -20,6 +20,7 @@ import { listRoutingDomains } from "#deployment/domains/routing-domains";
 import { listZoneTransitPorts } from "#deployment/ports/resolved-ports";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { expectPredictionOfEveryPair, traceEveryPair } from "#test/harness/analysis/every-pair";
+import { sampleCases } from "#test/harness/combinations";
 import { createRandom, pickRandom } from "#test/harness/random";
 import { addChassis } from "#test/unit/deployment/gateway-mutations";
 import type { Layout, Picker } from "./gateway-layouts.ts";
@@ -101,7 +102,14 @@ const HUBS = Object.entries(LAYOUTS).flatMap(([name, layout], position) =>
   [1, 3].map((size) => ({ name, layout, position, size })),
 );
 
-describe.each(HUBS)("a hub of size $size with $name", ({ layout, position, size }) => {
+/** Each layout runs with one router. Three routers take much longer, so they run for a sample and for the regressions. */
+const SAMPLED_LAYOUTS = sampleCases(Object.values(LAYOUTS));
+const SELECTED_HUBS = HUBS.filter(
+  ({ layout, size }) =>
+    size === 1 || layout.regressionSeeds !== undefined || SAMPLED_LAYOUTS.includes(layout),
+);
+
+describe.each(SELECTED_HUBS)("a hub of size $size with $name", ({ layout, position, size }) => {
   const drawn = Array.from({ length: COUNT }, (_, i) => 100 * i + position);
   const seeds = [...new Set([...drawn, ...(layout.regressionSeeds ?? [])])];
 

@@ -25,11 +25,12 @@ import {
   SERVICE,
   TENANT_FAULTS,
 } from "#test/harness/analysis/random-tenants";
+import { RUNS_ALL_COMBINATIONS } from "#test/harness/combinations";
 import { createRandom, pickRandom, SEED } from "#test/harness/random";
 import { addChassis } from "#test/unit/deployment/gateway-mutations";
 import { omitNb } from "../monitoring/follower.ts";
 
-const ROUNDS = 2;
+const ROUNDS = RUNS_ALL_COMBINATIONS ? 2 : 1;
 
 const getSelector = (tenant: TenantPlan): DomainSelector => ({
   routers: listPlannedRouters(tenant).slice(0, 1),

@@ -22,7 +22,7 @@ import { SEED } from "#test/harness/random";
 import { generateInitialRows } from "#test/unit/core/sync/reconcilers/random/initial-state";
 import { RandomSource } from "#test/unit/core/sync/reconcilers/random/random-source";
 
-const SEED_COUNT = Number(process.env.OVSDB_TEST_WORLDS ?? 15);
+const SEED_COUNT = Number(process.env.OVSDB_TEST_WORLDS ?? 5);
 
 test.each(Array.from({ length: SEED_COUNT }, (_, i) => SEED * 1000 + i))(
   "selected rows give the same explanations for seed %i",

@@ -3,6 +3,7 @@ import fc from "fast-check";
 import type { AnyRow, Datum } from "ovsdb-client-ts";
 import { isUuid, parseSchema } from "ovsdb-client-ts";
 import { expect, test } from "vitest";
+import { scaleRuns } from "#client/test/fixtures/runs";
 import { parse } from "yaml";
 import { toYaml } from "#commands/icctl/subcommands/export/format";
 import type { DatabaseName } from "#core/model/index";
@@ -259,6 +260,7 @@ test("applying an exported manifest recreates the configuration", async () => {
       expect((await simulateEdit(planIcApply([file], ALL_ZONES), whole.icNb)).changes).toEqual([]);
       expect((await simulateEdit(edit, whole.nb)).changes).toEqual([]);
     }),
+    { numRuns: scaleRuns(25) },
   );
 });
 

@@ -5,6 +5,7 @@ import { computeStatus, deriveStatus } from "#analysis/status/status";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 import { followChange } from "#test/harness/analysis/loss-agreement";
+import { sampleCases } from "#test/harness/combinations";
 import type { Alert } from "#test/harness/icctl/alerts";
 import { evaluateAlerts, scrapeMonitor } from "#test/harness/icctl/alerts";
 import { SLOW_TEST_TIMEOUT_MS } from "#test/harness/wait";
@@ -41,7 +42,7 @@ test("each doctor case raises the alerts that its states imply, and no others", 
   timeout: SLOW_TEST_TIMEOUT_MS,
 }, async () => {
   const results = [];
-  for (const { code, mutate } of CASES) {
+  for (const { code, mutate } of sampleCases(CASES)) {
     const fixture = new DeploymentFixture();
     mutate(fixture);
     const deployment = new DeploymentState(fixture.dumps);
@@ -55,7 +56,7 @@ test("each doctor case raises the alerts that its states imply, and no others", 
   }
   const alerts = evaluateAlerts(results.map(({ scrape }) => scrape));
   for (const [i, { code, implied }] of results.entries())
-    expect.soft(getSeverities(alerts[i]), `${code} (case ${i + 1})`).toEqual(implied);
+    expect.soft(getSeverities(alerts[i]), `${code} (result ${i + 1})`).toEqual(implied);
 });
 
 test("a note has the severity label info", async () => {
