@@ -60,7 +60,11 @@ function getHubNetwork(tenant: number): string {
 export function listHubClients(size: LayoutSize) {
   return Array.from({ length: size.tenants }, (_, i) => i + 1)
     .filter((tenant) => describeTraits(tenant, size).isOnHub)
-    .map((tenant) => ({ router: `az1/vpc-t${tenant}`, prefix: `${getHubNetwork(tenant)}.0/24` }));
+    .map((tenant) => ({
+      router: `az1/vpc-t${tenant}`,
+      prefix: `${getHubNetwork(tenant)}.0/24`,
+      hasProvider: describeTraits(tenant, size).hasProvider,
+    }));
 }
 
 /** Returns the only row of a table that has the name. */

@@ -24,15 +24,18 @@ function selectSwitch(all: Manifest, name: string): Manifest {
   return { version: 1, name, transit_switches, zones: Object.fromEntries(zones) };
 }
 
-/** Asserts that each tenant on the hub reaches the services, and does not reach the next tenant. */
+/**
+ * Asserts that each tenant on the hub reaches the services, and does not reach the previous tenant. The second assertion
+ * is omitted for a tenant with a provider network: its default route leaves OVN, so the assertion cannot be decided.
+ */
 function addHubAssertions(hub: Manifest, size: LayoutSize): Manifest {
   const clients = listHubClients(size);
   const service = { to: "az2/services", to_prefix: SERVICE_PREFIX, protocol: "tcp", port: 443 } as const;
-  const assertions = clients.flatMap(({ router: from, prefix }, i) => [
+  const assertions = clients.flatMap(({ router: from, prefix, hasProvider }, i) => [
     { from, from_prefix: prefix, ...service, expect: "reachable" } as const,
-    ...clients
-      .slice(i + 1, i + 2)
-      .map((next) => ({ from, to: next.router, to_prefix: next.prefix, expect: "unreachable" }) as const),
+    ...(hasProvider ? [] : clients.slice(0, i).slice(-1)).map(
+      (other) => ({ from, to: other.router, to_prefix: other.prefix, expect: "unreachable" }) as const,
+    ),
   ]);
   return { ...hub, transit_switches: { hub: { ...hub.transit_switches?.hub, shared: true, assertions } } };
 }
