@@ -122,8 +122,9 @@ export function tracePacket(
           traceReplies(deployment, request, reply, locateClient(deployment, from, group, requests)),
         );
   const hasReply = needsReply(forward.paths);
-  if (!hasReply) forgetReplyLookups(lookups, firstLookup);
   const back = hasReply ? traceBack() : [];
+  // A hypothetical reply neither finds nor creates a connection, whichever protocol it has.
+  if (!hasReply || deliveries.length === 0) forgetReplyLookups(lookups, firstLookup);
   const backward = summarizeDirection(
     reversePacket(deliveries[0]?.packet ?? packet),
     isMulticast(destination)

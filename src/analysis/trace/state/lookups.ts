@@ -78,7 +78,7 @@ export function recordLookup(trace: LookupContext, table: LookupTable): void {
   if (!isIsolated(trace)) lookups.push({ table, zone, packet });
 }
 
-/** Removes the lookups from position `start` on that matter only if a reply is traced. */
+/** Removes the lookups from position `start` on that matter only for the reply to a delivered request. */
 export function forgetReplyLookups(lookups: Lookup[], start: number): void {
   for (const lookup of lookups.splice(start))
     if (lookup.table.kind !== "protocol" || !lookup.table.isOnlyForReply) lookups.push(lookup);
