@@ -19,6 +19,7 @@ import { isConnectedOrigin } from "#core/model/tables/southbound-enumerations";
 import { isOnTransitSwitch } from "#core/model/transit/transit-ports";
 import { formatPrefix, parsePrefix, prefixContains } from "#core/net/prefix";
 import { describeRejection } from "#core/sync/reconcilers/index";
+import { getOrCreate } from "#core/util/maps";
 import { listPeerNetworks } from "#deployment/domains/peer-networks";
 import type { DomainRouter, DomainState } from "../ends/domains.ts";
 import { isTransitAddress } from "../ends/domains.ts";
@@ -84,7 +85,7 @@ export function describeUnreadZone(zone: string): PathCause {
 
 /** Returns the filter that rejects a route. The result is null if any path of the route works or has a fault. */
 export function findRouteFilter(paths: readonly RoutePath[]): RouteRejection | null {
-  const found = selectClassification(listRouteRejections(paths));
+  const found = classifyRoutePaths(paths);
   return typeof found !== "string" && getVerdict(found) === "blocked" ? found : null;
 }
 
@@ -188,7 +189,7 @@ function classifyObstacle(
   const { cause, certain, row, explanation } = obstacle;
   if (cause === "not-advertised") {
     const paths = explanation?.paths.map((path) => ({ ...path, learnResults: [] })) ?? [];
-    return selectClassification(listRouteRejections(paths));
+    return classifyRoutePaths(paths);
   }
   if (!certain) return "unknown";
   switch (cause) {
@@ -215,7 +216,7 @@ function classifyObstacle(
 /** Checks whether no zone has a network for an address. A default route counts only if it is meant to be exchanged. */
 function isOnNoNetwork({ explanation }: TraceObstacle): boolean {
   if (!explanation?.prefix?.endsWith("/0")) return explanation?.prefix === null;
-  return getVerdict(selectClassification(listRouteRejections(explanation.paths))) === "not-connected";
+  return getVerdict(classifyRoutePaths(explanation.paths)) === "not-connected";
 }
 
 /**
@@ -255,7 +256,7 @@ function classifyMissingRoute(
     ({ policy, route_table: table }) => matchesDestination(policy) && table === "",
   );
   if (!ignored.every(isLearnedRoute) || hasIgnoredCoveringRoute(domain, holder, prefix)) return "broken";
-  const found = selectClassification(listRouteRejections(paths));
+  const found = classifyRoutePaths(paths);
   return ignored.length > 0 && getVerdict(found) !== "broken" ? "broken" : found;
 }
 
@@ -280,6 +281,13 @@ function hasIgnoredCoveringRoute(domain: DomainState, { view, router }: DomainRo
     })
     .some(({ nexthop }) => !isAttached || isTransitAddress(domain, nexthop));
 }
+
+/** Cached, because all probes that miss a route share its explanation, which has a path for each tenant with the prefix. */
+function classifyRoutePaths(paths: readonly RoutePath[]): Classification {
+  return getOrCreate(classifications, paths, () => selectClassification(listRouteRejections(paths)));
+}
+
+const classifications = new WeakMap<readonly RoutePath[], Classification>();
 
 function listRouteRejections(paths: readonly RoutePath[]): Classification[] {
   return paths.flatMap((path) => {

@@ -7,10 +7,11 @@ import { hasTransitPort } from "#analysis/routing/transit-routes";
 import type { PacketPath, RouterStep, TraceStep } from "#analysis/trace/index";
 import { explainMissingRoute } from "#analysis/trace/index";
 import type { RowRef } from "#core/model/index";
-import { routerRef } from "#core/model/index";
+import { memoizeByIdentity, routerRef } from "#core/model/index";
 import { isOnTransitSwitch } from "#core/model/transit/transit-ports";
 import { ORIGIN_OPTION } from "#core/schema/keys/index";
 import type { LogicalRouter } from "#core/schema/nb";
+import { getOrCreate } from "#core/util/maps";
 import { findRouteTenant, hasSharedTransit } from "#deployment/domains/tenants";
 import { findConnectedRouter } from "#deployment/ports/resolved-ports";
 import type { DomainRouter } from "../ends/domains.ts";
@@ -119,9 +120,16 @@ export function listPassedRouters({ steps }: PacketPath, { zone, view }: DomainR
   });
 }
 
-function servesNetwork(router: LogicalRouter, { owner, prefix }: LocatedNetwork): boolean {
-  return owner !== null && leadsToRouter(owner.view, router, owner.router, prefix);
+function servesNetwork(router: LogicalRouter, target: LocatedNetwork): boolean {
+  const { owner, prefix } = target;
+  if (owner === null) return false;
+  return getOrCreate(getServingCache(target), router, () =>
+    leadsToRouter(owner.view, router, owner.router, prefix),
+  );
 }
+
+/** The results of `servesNetwork`. Each probe to a network tests all routers that have an equal prefix. */
+const getServingCache = memoizeByIdentity((_: LocatedNetwork) => new Map<LogicalRouter, boolean>());
 
 /**
  * Finds the step at which a router sent the packet away from `target`. That router either kept the packet in
