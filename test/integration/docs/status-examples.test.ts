@@ -92,7 +92,7 @@ test("each entry of the manual page has a situation", () => {
   expect(ROWS.map(([title]) => title)).toEqual(Object.keys(SITUATIONS));
 });
 
-test.for(sampleCases(ROWS))("%s: %j", { timeout: 300_000 }, async ([title, expected]) => {
+test.for(sampleCases(ROWS, 8))("%s: %j", { timeout: 300_000 }, async ([title, expected]) => {
   const { layout = "--example", change = "", outage = "", options = "" } = SITUATIONS[title] ?? {};
   const directory = createTempDirectory();
   const env = { ...process.env, PATH: `${BIN_DIRECTORY}:${process.env["PATH"]}` };
