@@ -1,12 +1,12 @@
 // Compares the analysis with a full trace of every pair. OVSDB_TEST_RULE_SETS sets the number of random hubs of each kind.
 import { describe, expect, test } from "vitest";
-import { sampleCases } from "#test/harness/combinations";
 import { analyzeReachability } from "#analysis/reachability/index";
 import {
   expectAssertionsOfEveryPair,
   expectPathsOfEveryPair,
   expectPredictionOfEveryPair,
 } from "#test/harness/analysis/every-pair";
+import { sampleCases } from "#test/harness/combinations";
 import type { HubRouter } from "./hub-fixture.ts";
 import type { Separation } from "./random-hubs.ts";
 import { generateHubStates, SEPARATIONS } from "./random-hubs.ts";
