@@ -8,6 +8,7 @@
 
 import { groupByKeys } from "#core/util/group-by";
 import { runSteps } from "#core/util/steps";
+import type { PathCause } from "../paths/paths.ts";
 import type { DomainState } from "./ends/domains.ts";
 import { listEndGroups } from "./ends/end-groups.ts";
 import type { PathEnd } from "./ends/networks.ts";
@@ -33,8 +34,8 @@ export interface ZoneChange {
 export type SharedPairs = readonly (readonly ProbedPair[])[];
 
 /**
- * Returns a function that finds the pairs of a group of domains in both states, if no traffic in it enters the zones and
- * no path is broken or unknown. The function returns null if the group must be traced in both states.
+ * Returns a function that finds the pairs of a group of domains in both states, if no traffic in it enters the zones,
+ * no path is unknown, and no fault concerns the zones. The function returns null if the group must be traced in both states.
  */
 export function sharePairsOfIdleZones(
   states: ComparedStates,
@@ -45,15 +46,19 @@ export function sharePairsOfIdleZones(
   );
   const isIdle = (zone: string | null) => zone !== null && zones.includes(zone);
   const hasEnds = (zone: string, i: number) => !isIdle(zone) || states[i]?.loadedZones.has(zone) === true;
-  const staysOutside = ({ isStoppedAtSource, causes, crossings }: ProbeResult) =>
-    causes.every((cause) => isIntended(cause) && (isStoppedAtSource || !isIdle(cause.zone))) &&
-    ![...crossings.values()].some(({ from, to }) => isIdle(from.zone) || isIdle(to.zone));
-  const isUnaffected = ({ from, to, paths }: ProbedPair) =>
-    paths.every(({ results: [results] }) =>
-      results?.every(
-        (result) => staysOutside(result) && !(result.works && (isIdle(from.zone) || isIdle(to.zone))),
-      ),
-    );
+  const isUnaffected = ({ from, to, paths }: ProbedPair) => {
+    const hasIdleEnd = isIdle(from.zone) || isIdle(to.zone);
+    // An adoption can reveal a fault on a path of the zones, which the plan must then report.
+    const isUnrelatedFault = ({ verdict, zone }: PathCause) =>
+      !hasIdleEnd && verdict === "broken" && zone !== null && !isIdle(zone);
+    const staysOutside = ({ works, isStoppedAtSource, causes, crossings }: ProbeResult) =>
+      !(works && hasIdleEnd) &&
+      causes.every((cause) =>
+        isIntended(cause) ? isStoppedAtSource || !isIdle(cause.zone) : isUnrelatedFault(cause),
+      ) &&
+      ![...crossings.values()].some((crossing) => isIdle(crossing.from.zone) || isIdle(crossing.to.zone));
+    return paths.every(({ results: [results] }) => results?.every(staysOutside));
+  };
   // A network of the zones can hide a network of another zone, or be the reason why that network has no paths.
   const keepsRole = ({ network, states: [old, now] }: PathEnd) => {
     if (![old, now].every((end, i) => (end !== undefined) === hasEnds(network.zone, i))) return false;

@@ -6,6 +6,8 @@ export function findClosestMatch(name: string, known: Iterable<string>): string 
   let best: string | undefined;
   let minDistance = Math.min(2, Math.floor(name.length / 3)) + 1;
   for (const candidate of known) {
+    // The distance is at least the difference in length.
+    if (Math.abs(name.length - candidate.length) >= minDistance) continue;
     const distance = editDistance(name, candidate);
     if (distance < minDistance) [best, minDistance] = [candidate, distance];
   }

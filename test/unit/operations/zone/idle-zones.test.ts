@@ -118,6 +118,21 @@ test("a changed domain is traced in both states, although the zone is idle in on
   );
 });
 
+test.each([
+  { zone: "az3", isTraced: false },
+  { zone: "az2", isTraced: true },
+])("a path from az1 to az2 that is broken in az1, if $zone is adopted", ({ zone, isTraced }) => {
+  const fixture = createDeploymentWithVms();
+  fixture.set("az1.nb", "Logical_Router_Port", "lr1-ts1", { enabled: false });
+  const [before, after] = [new DeploymentState(fixture.dumps), new DeploymentState(fixture.dumps)];
+  expect(analyzeReachability(after).groups.map(({ verdict }) => verdict)).toEqual(["broken", "broken"]);
+  const classify = vi.spyOn(TrafficClassifier.prototype, "classify");
+  onTestFinished(() => classify.mockRestore());
+  predictZoneChange(before, after, { zones: [zone], index: 1, isChanged: () => false });
+  expect(classify.mock.calls.length > 0).toBe(isTraced);
+  expect(analyzeReachability(after).groups.map(({ verdict }) => verdict)).toEqual(["broken", "broken"]);
+});
+
 test.each([1, 2, 3, 4])(
   "predicts a removal and an adoption like a trace of both states (seed %i)",
   async (seed) => {
