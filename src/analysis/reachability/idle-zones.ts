@@ -18,7 +18,7 @@ import type { DomainFilter } from "./probed-paths.ts";
 import { getDomainGroups, getGroupPairs } from "./probed-paths.ts";
 import type { ProbedPair } from "./probes/pair-results.ts";
 import type { ProbeResult } from "./probes/probes.ts";
-import { isIntended } from "./probes/probes.ts";
+import { isIntended, isUnknown } from "./probes/probes.ts";
 
 /** A change that removes zones from IC-SB, or renames them there. */
 export interface ZoneChange {
@@ -35,7 +35,8 @@ export type SharedPairs = readonly (readonly ProbedPair[])[];
 
 /**
  * Returns a function that finds the pairs of a group of domains in both states, if no traffic in it enters the zones,
- * no path is unknown, and no fault concerns the zones. The function returns null if the group must be traced in both states.
+ * no path is unknown, and no remaining path has a fault that concerns the zones. The function returns null if the
+ * group must be traced in both states.
  */
 export function sharePairsOfIdleZones(
   states: ComparedStates,
@@ -57,7 +58,10 @@ export function sharePairsOfIdleZones(
         isIntended(cause) ? isStoppedAtSource || !isIdle(cause.zone) : isUnrelatedFault(cause),
       ) &&
       ![...crossings.values()].some((crossing) => isIdle(crossing.from.zone) || isIdle(crossing.to.zone));
-    return paths.every(({ results: [results] }) => results?.every(staysOutside));
+    // A path that a removal deletes loses nothing unless it may work, wherever its traffic is stopped.
+    const isUnused = (result: ProbeResult) => !result.works && !isUnknown(result);
+    const test = index === 0 && hasIdleEnd ? isUnused : staysOutside;
+    return paths.every(({ results: [results] }) => results?.every(test));
   };
   // A network of the zones can hide a network of another zone, or be the reason why that network has no paths.
   const keepsRole = ({ network, states: [old, now] }: PathEnd) => {

@@ -133,6 +133,28 @@ test.each([
   expect(analyzeReachability(after).groups.map(({ verdict }) => verdict)).toEqual(["broken", "broken"]);
 });
 
+const dropRequests =
+  (match: string): FixtureMutation =>
+  (fixture) =>
+    fixture
+      .add("az2.nb", "Logical_Router_Policy", { _uuid: "drop", priority: 10, match, action: "drop" })
+      .set("az2.nb", "Logical_Router", "lr2", { policies: ["drop"] });
+
+test.each([
+  { match: "ip4", isTraced: false },
+  { match: "ip4 && reg0 == 1", isTraced: true },
+])("plans the removal of a zone whose policy drops $match", async ({ match, isTraced }) => {
+  const fixture = createDeploymentWithVms();
+  dropRequests(match)(fixture);
+  const before = new DeploymentState(fixture.dumps);
+  const after = await simulate(before, buildZoneRemoval("az2"));
+  analyzeReachability(before);
+  const classify = vi.spyOn(TrafficClassifier.prototype, "classify");
+  onTestFinished(() => classify.mockRestore());
+  predictZoneChange(before, after, { zones: ["az2"], index: 0, isChanged: () => false });
+  expect(classify.mock.calls.length > 0).toBe(isTraced);
+});
+
 test.each([1, 2, 3, 4])(
   "predicts a removal and an adoption like a trace of both states (seed %i)",
   async (seed) => {
