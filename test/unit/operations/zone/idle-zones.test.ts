@@ -88,6 +88,13 @@ function omitReason(group: PathGroup): PathGroup {
   return isStopped ? { ...group, verdict: "blocked", causes: [] } : group;
 }
 
+/** No plan reports a blocked path of a removed zone. A trace of both states counts it against its source's transits. */
+function omitTransits(group: PathGroup): PathGroup {
+  return group.verdict === "blocked" && listEndZones(group).includes("az2")
+    ? { ...group, transits: [] }
+    : group;
+}
+
 async function renameAz2(deployment: DeploymentState): Promise<DeploymentState> {
   const simulation = new SimulatedDeployment(deployment);
   await simulation.apply(renameRow("az2", "former"));
@@ -179,7 +186,9 @@ test.each([1, 2, 3, 4])(
           }),
           paths: states.map((state, i) =>
             describeGroups(
-              analyzeReachability(state).groups.map((group) => (i < index ? omitReason(group) : group)),
+              analyzeReachability(state)
+                .groups.map((group) => (i < index ? omitReason(group) : group))
+                .map((group) => (index === 0 ? omitTransits(group) : group)),
             ),
           ),
         };
