@@ -40,7 +40,7 @@ function isForeignFile(path) {
   );
 }
 
-/** Fails if npm's `--force` would replace a file of another package, such as OVN's own `ovn-ic`. */
+/** Fails if npm's `--force` would replace a file of another package, such as OVN's own `ovn-ic-nbctl`. */
 function refuseToOverwrite() {
   const programs = Object.keys(bin).map((program) => join(prefix, "bin", program));
   const pages = man.map((page) => join(prefix, `share/man/man${extname(page).slice(1)}`, basename(page)));

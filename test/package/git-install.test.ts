@@ -116,16 +116,16 @@ describe("an installation from a Git URL", { timeout: TIMEOUT_MS }, () => {
 
   test("does not overwrite another package's program in the global prefix", async () => {
     const prefix = join(directory, "occupied");
-    const program = join(prefix, "bin/ovn-ic");
+    const program = join(prefix, "bin/ovn-ic-nbctl");
     mkdirSync(join(prefix, "bin"), { recursive: true });
-    writeFileSync(program, "OVN's controller");
+    writeFileSync(program, "OVN's program");
     await expect(
       run(directory, ["npm", "install", "--global", "--prefix", prefix, url]),
     ).rejects.toMatchObject({
       stderr: expect.stringContaining(program),
     });
-    expect(readdirSync(join(prefix, "bin"))).toEqual(["ovn-ic"]);
-    expect(readFileSync(program, "utf8")).toBe("OVN's controller");
+    expect(readdirSync(join(prefix, "bin"))).toEqual(["ovn-ic-nbctl"]);
+    expect(readFileSync(program, "utf8")).toBe("OVN's program");
   });
 });
 

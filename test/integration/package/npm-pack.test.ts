@@ -141,6 +141,16 @@ async function compile(project: string): Promise<void> {
   expect(result.stdout).toBe("");
 }
 
+/** Checks that a global installation provides `ovn-ic` only after the guide's link command. */
+async function expectControllerOnlyAfterLink(prefix: string): Promise<void> {
+  const bin = join(prefix, "bin");
+  expect(readdirSync(bin)).not.toContain("ovn-ic");
+  const guide = readFileSync(join(repository, "docs/installation.md"), "utf8");
+  const [, link] = /^(ln .*npm root.*\/ovn-ic") \/usr\/local\/bin\/$/m.exec(guide) ?? [];
+  await run("sh", ["-c", `${link} "$0"`, bin], { env: { ...process.env, npm_config_prefix: prefix } });
+  expect((await run(join(bin, "ovn-ic"), ["--version"])).stdout).toMatch(/^ovn-ic .*ovn-ic-tools/);
+}
+
 /** A program that imports every entry point of ovn-ic-tools. */
 const LIBRARY_SOURCE = `
 import { SCHEMAS } from "ovn-ic-tools/core";
@@ -192,8 +202,9 @@ describe("ovn-ic-tools", () => {
         ).toBe(true);
       const sources = /^(src|test|scripts)\/|^(packages|bench)\/.*\.m?[jt]s$/;
       expect(files.filter((path) => sources.test(path))).toEqual([]);
-      const explained = await run(join(prefix, "bin/ovn-ic"), ["doctor", "--explain", "IC0101"]);
+      const explained = await run(join(prefix, "bin/ovn-icctl"), ["doctor", "--explain", "IC0101"]);
       expect(explained.stdout).toMatch(/^IC0101 gateway-missing\n/);
+      await expectControllerOnlyAfterLink(prefix);
     },
     PACK_TIMEOUT_MS,
   );
