@@ -21,12 +21,12 @@ export const root = join(import.meta.dirname, "../..");
 /** The output directory. */
 export const packages = join(root, "dist/packages");
 
-const { version, bin, man } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
+const { version, man } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
 
 export { version };
 
-/** The programs of the executable. The name ovn-ic-tools exists only for npx. */
-const PROGRAMS = Object.keys(bin).filter((name) => name !== "ovn-ic-tools");
+/** The programs of the executable. */
+const PROGRAMS = ["ovn-ic", "ovn-ic-nbctl", "ovn-ic-sbctl", "ovn-icctl"];
 
 /** Returns the commit time in seconds. A source archive has no history, but `git archive` gives that time to each file. */
 function readCommitTime() {
@@ -68,7 +68,7 @@ export function layOut(prefix) {
   // Installs a file under the first program name. Each of the other program names becomes a symbolic link to
   // that file.
   const copyForEach = (source, nameOf) => {
-    const [first, ...others] = PROGRAMS.toSorted().map(nameOf);
+    const [first, ...others] = PROGRAMS.map(nameOf);
     copy(source, first);
     for (const name of others) symlinkSync(basename(first), place(name));
   };
