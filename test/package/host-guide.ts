@@ -1,11 +1,13 @@
 /**
  * Runs the commands of the guides for real hosts. In their `sh` blocks, a comment such as `# On az2 and az3` or
  * `# On each host` starts a step, and may continue after a comma.
- * A `text` block that directly follows has the output of the last step.
+ * A `text` block that directly follows has the output of the last step. As in the sandbox's guides, a comment
+ * `<!-- filter: PIPELINE -->` directly before the block selects that output, but from standard output only.
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "vitest";
+import { EXAMPLE_PATTERN, filterOutput } from "../harness/guide-examples.ts";
 import { ROOT } from "../harness/programs/built-programs.ts";
 import type { Host, HostName } from "./production-hosts.ts";
 import { HOST_NAMES } from "./production-hosts.ts";
@@ -15,6 +17,8 @@ export interface Step {
   readonly commands: string;
   /** The documented output, if any. */
   readonly output: string | undefined;
+  /** The pipeline that selects the documented output, if any. */
+  readonly filter: string | undefined;
 }
 
 export interface RunOptions {
@@ -24,8 +28,7 @@ export interface RunOptions {
   readonly afterEach?: () => Promise<void>;
 }
 
-const HEADING_OR_BLOCK =
-  /^#+ (?<heading>[^\n]+)$|^```sh\n(?<block>.*?)^```\n(?:\n```text\n(?<output>.*?)^```\n)?/gms;
+const HEADING_OR_BLOCK = new RegExp(`^#+ (?<heading>[^\\n]+)$|${EXAMPLE_PATTERN.source}`, "gms");
 
 function parseHosts(comment: string): Step["hosts"] {
   if (comment === "# On each new server") return "new servers";
@@ -35,11 +38,12 @@ function parseHosts(comment: string): Step["hosts"] {
   return hosts;
 }
 
-function parseSteps(block: string, output: string | undefined): Step[] {
+function parseSteps(block: string, output: string | undefined, filter: string | undefined): Step[] {
   return block.split(/^(?=# On )/m).map((commands, index, all) => ({
     hosts: parseHosts(commands.split(/[,\n]/)[0] ?? ""),
     commands,
     output: index === all.length - 1 ? output : undefined,
+    filter,
   }));
 }
 
@@ -62,8 +66,10 @@ export class HostGuide {
     this.#getHost = getHost;
     this.text = pages.map((page) => readFileSync(join(ROOT, page), "utf8")).join("\n");
     let steps: Step[] = [];
-    for (const { groups: { heading, block = "", output } = {} } of this.text.matchAll(HEADING_OR_BLOCK)) {
-      if (heading === undefined) steps.push(...parseSteps(block, output));
+    for (const { groups: { heading, commands = "", output, filter } = {} } of this.text.matchAll(
+      HEADING_OR_BLOCK,
+    )) {
+      if (heading === undefined) steps.push(...parseSteps(commands, output, filter));
       else {
         // One guide can repeat the heading of another, to link to it.
         steps = this.#sections.get(heading) ?? [];
@@ -94,7 +100,8 @@ export class HostGuide {
     for (const step of steps) {
       for (const name of step.hosts === "new servers" ? newServers : step.hosts) {
         const output = await this.#getHost(name).runScript(step.commands);
-        if (step.output !== undefined) expect(output, step.commands).toBe(step.output);
+        if (step.output !== undefined)
+          expect(filterOutput(output, step.filter), step.commands).toBe(step.output);
         printed += output;
         await afterEach?.();
       }

@@ -2,6 +2,29 @@
  * Runs the examples in the documentation. The `sh` blocks on a page run in order in one shell. A `text` block
  * that directly follows an `sh` block contains the output of that `sh` block. Each page starts from scratch,
  * and the page's sandbox is stopped afterwards.
+ *
+ * HTML comments hold the parts that a reader of the rendered page must not see:
+ *
+ * - An `sh` block in a comment runs like any other block. Use it to set up the sandbox.
+ * - A one-line comment `filter: PIPELINE` directly before an `sh` block selects the output that the page shows.
+ *   The pipeline reads the standard output and standard error of the whole block.
+ *
+ * Start each of these lines in the first column:
+ *
+ *     <!-- Creates the fault in the sandbox.
+ *     ```sh
+ *     in_az2 ovn-nbctl lrp-set-enabled lrp-lr2-ts1 disabled
+ *     ```
+ *     -->
+ *
+ *     <!-- filter: head -n 1 -->
+ *     ```sh
+ *     ovn-icctl reachability
+ *     ```
+ *
+ *     ```text
+ *     2 of 2 paths are broken.
+ *     ```
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -9,12 +32,12 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { quoteForShell } from "#sandbox/index";
+import { EXAMPLE_PATTERN, filterOutput } from "#test/harness/guide-examples";
 import { BIN_DIRECTORY } from "#test/harness/programs/built-programs";
 import { WAIT_TIMEOUT_MS, withDeadline } from "#test/harness/wait";
 import { waitForControllers } from "./wait-for-controllers.ts";
 
-/** A command block and its documented output. */
-const EXAMPLE_PATTERN = /^```sh\n(?<commands>.*?)^```\n(?:\n```text\n(?<output>.*?)^```\n)?/gms;
+const CLOSING_FENCE = "```\n";
 
 /** The delimiter around each block's exit status. It consists of characters that no program prints. */
 const SEPARATOR = "\u001e";
@@ -43,18 +66,23 @@ const maskVolatileOutput = (output: string): string =>
  * Returns the page with its current command output.
  *
  * @returns the original text if only timestamps, UUIDs and similar values changed
- * @throws Error if a block without documented output fails
+ * @throws Error if a block without documented output fails, or if a filter fails
  */
 export async function runPageExamples(page: string): Promise<string> {
   const outcomes = await runBlocks(
     [...page.matchAll(EXAMPLE_PATTERN)].map(({ groups }) => groups?.["commands"] ?? ""),
   );
-  return page.replace(EXAMPLE_PATTERN, (whole, commands: string, shown: string | undefined) => {
-    const { output = "", status } = outcomes.shift() ?? {};
-    if (shown === undefined && status !== "0") throw new Error(`status ${status}: ${commands}${output}`);
-    if (shown === undefined || maskVolatileOutput(shown) === maskVolatileOutput(output)) return whole;
-    return `\`\`\`sh\n${commands}\`\`\`\n\n\`\`\`text\n${output}\`\`\`\n`;
-  });
+  return page.replace(
+    EXAMPLE_PATTERN,
+    (whole, filter: string | undefined, commands: string, shown: string | undefined) => {
+      const { output = "", status } = outcomes.shift() ?? {};
+      if (shown === undefined && status !== "0") throw new Error(`status ${status}: ${commands}${output}`);
+      if (shown === undefined) return whole;
+      const current = filterOutput(output, filter);
+      if (maskVolatileOutput(shown) === maskVolatileOutput(current)) return whole;
+      return `${whole.slice(0, -`${shown}${CLOSING_FENCE}`.length)}${current}${CLOSING_FENCE}`;
+    },
+  );
 }
 
 interface Outcome {
