@@ -7,8 +7,8 @@ import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { DoctorCheck } from "../model/check.ts";
 import type { DoctorFinding } from "../model/doctor-finding.ts";
 
-/** The section of the runbook for a zone that has stopped responding as a whole. */
-export const LOST_SITE_GUIDE = '"A site is lost" in docs/runbook.md';
+/** The section of the guides for a zone that has stopped responding as a whole. */
+export const LOST_SITE_GUIDE = '"A site is lost" in docs/recovery.md';
 
 /** Returns the condition under which a zone whose NB and SB do not respond is lost. */
 export function describeLostSite(zone: string): string {

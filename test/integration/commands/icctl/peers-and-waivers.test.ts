@@ -130,7 +130,7 @@ test("the identity that a refusal prints accepts a NAT rule in a later run, but 
   expect(await run(`${attach} --allow ${identity}`)).toMatchObject(refusal(":az1/lr1/policy=100/"));
 });
 
-test("the runbook withdraws the routes of a lost site, which advertises them again when it returns", async () => {
+test("the guide withdraws the routes of a lost site, which advertises them again when it returns", async () => {
   const { sandbox, run, az2 } = await startDeployment();
   const listPorts = () => selectRows(sandbox, "ic.sb", "Port_Binding", "_uuid,tunnel_key,address");
   const signalSite = async (signal: NodeJS.Signals) => {
@@ -148,8 +148,8 @@ test("the runbook withdraws the routes of a lost site, which advertises them aga
     .toMatchObject({ status: 0 });
 
   const ports = await listPorts();
-  const runbook = readFileSync(join(ROOT, "docs/runbook.md"), "utf8");
-  const drained = await run(`${/^## A site is lost$.*?^ {4}ovn-icctl (.*?)$/ms.exec(runbook)?.[1]} --yes`);
+  const guide = readFileSync(join(ROOT, "docs/recovery.md"), "utf8");
+  const drained = await run(`${/^## A site is lost$.*?^ovn-icctl (.*?)$/ms.exec(guide)?.[1]} --yes`);
   expect(drained).toMatchObject({
     status: 0,
     stderr: expect.stringMatching(/stopped forwarding.*no other zone advertises 10.0.2.0\/24 on ts1/s),

@@ -114,7 +114,7 @@ test.each([
     );
     const zones = dumps.zones.map((zone, i) => (i === 1 ? { ...zone, ...down } : zone));
     const steps = listNextSteps(computeStatus(load({ dumps: { ...dumps, zones } })));
-    expect(steps.map(({ text }) => text.includes("docs/runbook.md"))).toEqual([isLost]);
+    expect(steps.map(({ text }) => text.includes("docs/recovery.md"))).toEqual([isLost]);
   },
 );
 
