@@ -189,7 +189,8 @@ function directoryInUseError(path: string): SandboxError {
   });
 }
 
-function buildLayout(
+/** Returns the paths of a sandbox in `dir`, without creating them. */
+export function buildLayout(
   dir: string,
   azs: readonly string[],
   ownsDirectory: boolean,

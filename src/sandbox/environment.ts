@@ -1,7 +1,10 @@
 // Environment variables and shell code for using a sandbox.
 
-import type { SandboxLayout, SandboxZone } from "./directory.ts";
-import { getRestrictedAccess, getSandboxConfigPath } from "./directory.ts";
+import { join } from "node:path";
+import type { Environment } from "#core/util/default-remotes";
+import { getDefaultSocket } from "#core/util/default-remotes";
+import type { IcAccess, SandboxLayout, SandboxZone } from "./directory.ts";
+import { buildLayout, getCredentials, getRestrictedAccess, getSandboxConfigPath } from "./directory.ts";
 import { SandboxError } from "./error.ts";
 import { quoteForShell } from "./installation.ts";
 
@@ -53,11 +56,13 @@ function getNoZoneEnv({ dir }: SandboxLayout): Record<string, string | undefined
 }
 
 /** Returns the variables that name the restricted listeners and each zone's credentials. */
-function getRbacEnv(layout: SandboxLayout): Record<string, string> {
+function getRbacEnv(
+  { azs }: SandboxLayout,
+  getAccess: (zone: string) => Required<IcAccess>,
+): Record<string, string> {
   const env: Record<string, string> = {};
-  if (layout.restrictedPorts === undefined) return env;
-  for (const { name } of layout.azs) {
-    const { icNb, icSb, tls } = getRestrictedAccess(layout, name);
+  for (const { name } of azs) {
+    const { icNb, icSb, tls } = getAccess(name);
     env.OVN_IC_NB_DB_RESTRICTED = icNb;
     env.OVN_IC_SB_DB_RESTRICTED = icSb;
     env.OVN_IC_CA_CERT = tls.caCert;
@@ -84,7 +89,7 @@ export function getSandboxEnv(layout: SandboxLayout): Record<string, string | un
     OVN_IC_CONFIG: getSandboxConfigPath(layout),
     OVN_IC_NB_DB: layout.icNb,
     OVN_IC_SB_DB: layout.icSb,
-    ...getRbacEnv(layout),
+    ...(layout.restrictedPorts && getRbacEnv(layout, (zone) => getRestrictedAccess(layout, zone))),
   };
   for (const zone of layout.azs) {
     for (const [name, value] of Object.entries(getZoneEnv(zone)).filter(([, value]) => value !== ""))
@@ -104,14 +109,44 @@ export function getSandboxEnv(layout: SandboxLayout): Record<string, string | un
  * function runs a command in its zone, as in `in_az1 ovn-nbctl show`.
  */
 export function formatShellExports(layout: SandboxLayout): string {
-  const { PATH: _, ...variables } = getSandboxEnv(layout);
-  const lines = Object.entries(variables).map(([name, value]) =>
+  const path = `export PATH=${quoteForShell(layout.path)}:"$PATH"`;
+  return `${[...formatVariables(getSandboxEnv(layout)), path, ...layout.azs.map(formatZoneFunction)].join("\n")}\n`;
+}
+
+/** The directory of a sandbox that has failed to start. Not even root can create a file below /dev/null. */
+const FAILED_SANDBOX_DIRECTORY = "/dev/null/sandbox-failed-to-start";
+
+/**
+ * Formats the shell code for a sandbox that has failed to start. Without it, the commands after `eval` would use the
+ * host's databases. It sets the variables and functions of any successful start to paths that cannot exist, and leaves
+ * PATH unchanged. It ends with `false`, because `exit` would close an interactive shell.
+ *
+ * @param zones the requested zones, whose names can be invalid
+ * @param inherited provides the zones of an earlier sandbox in the same shell
+ */
+export function formatFailedStart(zones: readonly string[], inherited: Environment): string {
+  const earlier = Object.keys(inherited).flatMap((name) => /^OVN_RUNDIR_(.+)$/.exec(name)?.[1] ?? []);
+  const names = new Set([...zones, ...earlier].filter((name) => name !== "").map(toShellName));
+  const layout = buildLayout(FAILED_SANDBOX_DIRECTORY, [...names], false, false);
+  const { dir, icDir, icNb, icSb, azs } = layout;
+  const variables = formatVariables({
+    ...getSandboxEnv(layout),
+    ...getRbacEnv(layout, (zone) => ({ icNb, icSb, tls: getCredentials(join(dir, zone), icDir) })),
+    OVN_NB_DB: `unix:${getDefaultSocket("nb", { OVN_RUNDIR: dir })}`,
+    OVN_SB_DB: `unix:${getDefaultSocket("sb", { OVN_RUNDIR: dir })}`,
+  });
+  return `${[...variables, ...azs.map(formatZoneFunction), "false"].join("\n")}\n`;
+}
+
+/** Formats one command for each variable except PATH, which the shell must extend itself. */
+function formatVariables({ PATH: _, ...variables }: Environment): string[] {
+  return Object.entries(variables).map(([name, value]) =>
     value === undefined ? `unset ${name}` : `export ${name}=${quoteForShell(value)}`,
   );
-  lines.push(`export PATH=${quoteForShell(layout.path)}:"$PATH"`);
-  for (const zone of layout.azs)
-    lines.push(`in_${toShellName(zone.name)}() { ${formatEnvAssignments(zone)} "$@"; }`);
-  return `${lines.join("\n")}\n`;
+}
+
+function formatZoneFunction(zone: SandboxZone): string {
+  return `in_${toShellName(zone.name)}() { ${formatEnvAssignments(zone)} "$@"; }`;
 }
 
 function formatEnvAssignments(zone: SandboxZone): string {

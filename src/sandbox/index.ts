@@ -7,7 +7,7 @@ export {
   type SandboxLayout,
   type SandboxZone,
 } from "./directory.ts";
-export { formatShellExports, getSandboxEnv, toShellName } from "./environment.ts";
+export { formatFailedStart, formatShellExports, getSandboxEnv, toShellName } from "./environment.ts";
 export { quoteForShell } from "./installation.ts";
 export type { ControllerKind, SandboxOptions } from "./options.ts";
 export { identifyProcess } from "./process-identity.ts";

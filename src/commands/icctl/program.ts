@@ -7,6 +7,7 @@ import { shellQuote, toPrintable } from "#core/util/printable";
 import { ProblemError } from "#core/util/problem";
 import { setSuggestedConfig, setSuggestedSources } from "#core/util/suggested-commands";
 import { setCommandClock } from "../shared/command-clock.ts";
+import { installFailureOutput } from "../shared/failure-output.ts";
 import { installJsonErrorHandlers, recordFailure, requestsJson } from "../shared/json-errors.ts";
 import { print } from "../shared/output.ts";
 import { writeEscaped } from "../shared/write-escaped.ts";
@@ -41,6 +42,10 @@ export async function runCommandLine(
     setSuggestedSources(options.from ?? [], options.httpTokenFile);
   });
   if (requestsJson(words)) installJsonErrorHandlers(findCommandPath(program, words).join(" "));
+  else {
+    const code = await subcommand?.loadFailureCode?.(words.slice(1));
+    if (code !== undefined) installFailureOutput(() => code);
+  }
   try {
     requireOptionValues(program, words);
     await program.parseAsync(words, { from: "user" });

@@ -7,6 +7,11 @@ export interface Subcommand {
   readonly description: string;
   /** Loads a subcommand whose arguments are parsed by Commander. */
   readonly load?: () => Promise<Command>;
+  /**
+   * Returns the shell code to print if the subcommand fails, for a subcommand whose output a shell evaluates.
+   * `words` are its arguments, which can be invalid.
+   */
+  readonly loadFailureCode?: (words: readonly string[]) => Promise<string | undefined>;
   /** Loads a subcommand that has its own parser. */
   readonly loadProgram?: () => Promise<Program>;
 }
@@ -111,6 +116,8 @@ export const SUBCOMMAND_GROUPS: Readonly<Record<string, Readonly<Record<string, 
     sandbox: {
       description: "Run a test deployment on this machine",
       load: async () => (await import("./subcommands/sandbox/command.ts")).sandboxCommand(),
+      loadFailureCode: async (words) =>
+        (await import("./subcommands/sandbox/command.ts")).formatSandboxFailure(words),
     },
   },
 };

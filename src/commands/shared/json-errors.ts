@@ -2,11 +2,10 @@
 
 import type { ErrorCode } from "#core/util/error-code";
 import { getErrorHints, ProblemError } from "#core/util/problem";
-import { onNextOutput, writeStdio } from "#daemon/stdio";
 import { formatInternalError } from "./errors.ts";
+import { installFailureOutput } from "./failure-output.ts";
 import { formatCommandHint } from "./hints.ts";
 import { formatJsonOutput } from "./json-output.ts";
-import { getSignalNumber, TERMINATION_SIGNALS } from "./termination-signals.ts";
 
 interface CommandFailure {
   readonly kind: "usage" | "failed" | "interrupted";
@@ -31,32 +30,18 @@ export function requestsJson(words: readonly string[]): boolean {
 }
 
 /**
- * Makes the process print an error document if it ends with a nonzero status or by a termination signal, and has
- * written nothing to standard output. The handlers observe the process, so a subcommand needs no code for this.
+ * Makes the process print an error document if it fails before it has written to standard output. A subcommand needs
+ * no code for this.
  *
  * @param command the full name of the subcommand, such as `az drain`
  */
 export function installJsonErrorHandlers(command: string): void {
   recordFailure("failed", "the command failed; see standard error");
-  const onExit = (exitStatus: number) => {
-    if (exitStatus !== 0) writeStdio(1, formatJsonOutput(command, { error: { ...failure, exitStatus } }));
-  };
-  const onSignal = (signal: NodeJS.Signals) => {
-    recordFailure("interrupted", `interrupted by ${signal}`);
-    // A command that catches the signal cleans up first, and may still print a result.
-    if (process.listenerCount(signal) > 1) return;
-    // Printing the error document removes this handler, so sending the signal again terminates the process.
-    onExit(128 + getSignalNumber(signal));
-    process.kill(process.pid, signal);
-  };
-  process.on("exit", onExit);
   process.prependListener("uncaughtException", (error) =>
     recordFailure("failed", formatInternalError(error)),
   );
-  for (const signal of TERMINATION_SIGNALS) process.on(signal, onSignal);
-  // The handlers are removed before the write, because they could not run while a full pipe blocks it.
-  onNextOutput(() => {
-    process.off("exit", onExit);
-    for (const signal of TERMINATION_SIGNALS) process.off(signal, onSignal);
-  });
+  installFailureOutput(
+    (exitStatus) => formatJsonOutput(command, { error: { ...failure, exitStatus } }),
+    (signal) => recordFailure("interrupted", `interrupted by ${signal}`),
+  );
 }

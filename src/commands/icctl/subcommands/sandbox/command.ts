@@ -4,6 +4,7 @@ import type { ChildProcess } from "node:child_process";
 import { spawn } from "node:child_process";
 import { symlinkSync } from "node:fs";
 import { join } from "node:path";
+import { isatty } from "node:tty";
 import { Command, InvalidArgumentError, Option } from "commander";
 import { collectNames } from "#commands/shared/names";
 import { print } from "#commands/shared/output";
@@ -30,6 +31,7 @@ import {
   createTenantsExample,
   MAX_EXAMPLE_ZONES,
 } from "./example-topology.ts";
+import { DEFAULT_ZONES, formatFailureCode } from "./failed-start.ts";
 
 interface ControllerChoice {
   /**
@@ -94,6 +96,11 @@ export function sandboxCommand(): Command {
     .addOption(new Option("--stop <DIR>", "Stop a sandbox and remove its files").conflicts("json"))
     .addHelpText("after", HELP_EPILOG)
     .action((command: string[], options: SandboxCommandOptions) => runSandbox(command, options));
+}
+
+/** Returns the shell code to print if the command fails. On a terminal, the code would only bury the error message. */
+export function formatSandboxFailure(words: readonly string[]): string | undefined {
+  return isatty(1) ? undefined : formatFailureCode(sandboxCommand(), words);
 }
 
 function parseController(value: string, previous: ControllerChoice[] = []): ControllerChoice[] {
@@ -174,7 +181,7 @@ function buildSandboxOptions(
   options: SandboxCommandOptions,
   signal: AbortSignal,
 ): Parameters<typeof startSandbox>[0] {
-  const azs = options.zone ?? ["az1", "az2"];
+  const azs = options.zone ?? DEFAULT_ZONES;
   const example = options.example !== undefined;
   const implied: ControllerChoice[] = example ? [{ az: undefined, kind: "builtin" }] : [];
   const controllers = resolveControllerKinds(azs, [...implied, ...(options.controller ?? [])]);

@@ -385,7 +385,7 @@ test("invalid sandbox options exit 1 without a stack trace", async () => {
   ];
   for (const [args, message] of wrong) {
     const outcome = await runSandbox(...args);
-    expect(outcome).toMatchObject({ status: 1, stdout: "" });
+    expect(outcome.status).toBe(1);
     expect(outcome.stderr).toContain(message);
     expect(outcome.stderr).not.toMatch(/^\s+at /m);
   }
