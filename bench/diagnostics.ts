@@ -40,7 +40,7 @@ const lines = positionals.length === 0 ? COMMANDS : positionals;
 /** Returns a command of this checkout, followed by the same command of the `--against` checkout. */
 function listVariants(name: string, args: readonly string[]): CommandUnderTest[] {
   return [root, ...(values.against === undefined ? [] : [values.against])].map((checkout) => ({
-    name: checkout === root ? name : `${name} (against)`,
+    name: `\`${name}\`${checkout === root ? "" : ", baseline"}`,
     command: [process.execPath, join(checkout, "bin/ovn-ic"), ...args],
   }));
 }
@@ -55,11 +55,11 @@ function listSnapshotVariants(line: string, file: string): CommandUnderTest[] {
 
 async function printMeasurements(variants: readonly CommandUnderTest[]): Promise<void> {
   const times = measureCommands(variants, Number(values.runs));
-  printHead([""], ["wall ms", "MiB"]);
+  printHead(["Command"], ["Time (s)", "Memory (MiB)"]);
   for (const variant of variants) {
     const milliseconds = times.get(variant.name)?.median ?? Number.NaN;
     const { memory } = await measureUsage(variant);
-    printRow(`\`${variant.name}\``, milliseconds.toFixed(0), memory.toFixed(0));
+    printRow(variant.name, (milliseconds / 1000).toFixed(2), memory.toFixed(0));
   }
 }
 
@@ -111,7 +111,7 @@ if (values.snapshot === undefined) {
         ...(values.against === undefined
           ? [
               {
-                name: "OVN: ovn-ic-sbctl show",
+                name: "OVN's `ovn-ic-sbctl show`",
                 command: [...findUpstreamProgram("ovn-ic-sbctl").words, "show"],
               },
             ]

@@ -13,6 +13,7 @@ import { runGatewayCommand, startRedundantGateways } from "../test/e2e/icctl/red
 import { useTemporaryDirectory } from "./failover/temporary-directory.ts";
 import { Traffic } from "./failover/traffic.ts";
 import { printHead, printRow } from "./markdown.ts";
+import { reportMiss } from "./misses.ts";
 import { describeMachine } from "./sync/report.ts";
 
 const MAX_LOST_PACKETS = 10;
@@ -34,7 +35,7 @@ try {
   cleanUps.unshift(() => traffic.stop());
   await traffic.waitUntilSteady(STEADY_TRAFFIC_TIMEOUT_MS);
   console.log("Packets lost to and from the zone of the drained gateway.\n");
-  printHead(["cycle"], ["drain: inbound", "drain: outbound", "undrain: inbound", "undrain: outbound"]);
+  printHead(["Cycle"], ["Drain, inbound", "Drain, outbound", "Undrain, inbound", "Undrain, outbound"]);
   const totals: number[] = [];
   for (let cycle = 1; cycle <= cycles; cycle++) {
     const cells = [cycle];
@@ -50,9 +51,9 @@ try {
   }
   const misses = totals.filter((lost) => lost > MAX_LOST_PACKETS).length;
   console.log(`\nLost per command: ${Math.min(...totals)} to ${Math.max(...totals)} packets.`);
-  console.log(`${misses} of ${totals.length} commands lost more than ${MAX_LOST_PACKETS}.`);
   console.log(`Machine: ${describeMachine()}; load average ${loadavg()[0]?.toFixed(1)}.`);
-  if (misses > 0) process.exitCode = 1;
+  if (misses > 0)
+    reportMiss(`${misses} of ${totals.length} commands lost more than ${MAX_LOST_PACKETS} packets`);
 } finally {
   for (const cleanUp of cleanUps) await cleanUp();
 }

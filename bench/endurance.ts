@@ -85,17 +85,17 @@ async function connectRouter(): Promise<void> {
 async function measureIdleCost(): Promise<void> {
   const server = sandbox.processes.get("ic-sb");
   if (server === undefined) throw new Error("no server");
-  printHead(["idle daemon"], ["% of a core"]);
-  await sampleIdle("active", "standby");
+  printHead(["Idle daemon"], ["CPU (% of a core)"]);
+  await sampleIdle("Active", "Standby");
   await standby.pause();
-  await sampleIdle("active, with a paused standby", "paused");
+  await sampleIdle("Active, with a paused standby", "Paused");
   await standby.resume();
   server.kill("SIGSTOP");
-  await sampleIdle("IC-SB frozen: active", "IC-SB frozen: standby");
+  await sampleIdle("Active, with IC-SB frozen", "Standby, with IC-SB frozen");
   server.kill("SIGCONT");
   server.kill("SIGKILL");
   await server.ended;
-  await sampleIdle("IC-SB down: active", "IC-SB down: standby");
+  await sampleIdle("Active, with IC-SB down", "Standby, with IC-SB down");
   await server.start();
 }
 
@@ -120,7 +120,7 @@ async function measureChangeCost(): Promise<void> {
   const router = [...replica.table("Logical_Router")][0]?._uuid ?? "";
   const began = performance.now();
   console.log();
-  printHead([], ["changes", "wall s", "active: MiB", "standby: MiB"]);
+  printHead([], ["Changes", "Time (s)", "Active daemon (MiB)", "Standby daemon (MiB)"]);
   for (let done = 0, i = 0; done < CHANGES; i++) {
     const route = (n: number) => `172.${16 + (i % 8)}.${n >> 8}.${n & 255}/32`;
     const add = replica.transaction();
@@ -156,7 +156,7 @@ async function measureUptimeCost(): Promise<void> {
   try {
     await controller.active;
     console.log();
-    printHead([], ["simulated hours", "MiB"]);
+    printHead([], ["Simulated hours", "Memory (MiB)"]);
     const print = (hour: number) => printRow(hour, formatRss(controller.pid));
     for (let hour = 0; hour < HOURS; hour++) {
       if (hour % 8 === 0) print(hour);

@@ -13,6 +13,7 @@
 import { execFileSync } from "node:child_process";
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
+import { upperFirst } from "#core/util/upper-first";
 import { requireNetworking } from "#test/e2e/namespaces";
 import { programCommand, ROOT } from "#test/harness/programs/built-programs";
 import { exitWithError } from "./ctl/options.ts";
@@ -21,6 +22,7 @@ import { CASES } from "./failover/cases.ts";
 import { Deployment } from "./failover/deployment.ts";
 import { useTemporaryDirectory } from "./failover/temporary-directory.ts";
 import { printHead, printRow } from "./markdown.ts";
+import { reportMiss } from "./misses.ts";
 import { describeMachine, summarizeValues } from "./sync/report.ts";
 import { programAt } from "./upstream.ts";
 
@@ -82,7 +84,7 @@ async function measureRun(fault: FailoverCase, run: number, name: string, deploy
       await deployment.endRun();
     }
   }
-  process.exitCode = 1;
+  reportMiss(`${label} has no valid attempt`);
   return undefined;
 }
 
@@ -99,7 +101,7 @@ async function measureCase(fault: FailoverCase, deployments: Map<string, Deploym
   }
   const median = (name: string) => summarizeValues(outages.get(name) ?? [])?.median;
   const cells = [...outages.values()].map((samples) => formatOutages(samples, fault.timeoutMs));
-  return [fault.title, ...cells, formatRatio(median(SUBJECT), median(BASELINE), fault.timeoutMs)];
+  return [upperFirst(fault.title), ...cells, formatRatio(median(SUBJECT), median(BASELINE), fault.timeoutMs)];
 }
 
 function formatSeconds(outage: number, timeoutMs: number): string {
@@ -144,8 +146,10 @@ try {
     deployments.set(name, await Deployment.start(command, sid.schemas, (task) => cleanUps.unshift(task)));
   const rows: string[][] = [];
   for (const fault of cases) rows.push(await measureCase(fault, deployments));
-  console.log(`Longest outage in either direction, in seconds: median (range) of ${runs} run(s).\n`);
-  printHead(["case"], [...deployments.keys(), `${SUBJECT} / ${BASELINE}`]);
+  console.log(
+    `Longest outage in either direction, in seconds: median (range) of ${runs} run(s).\nThe ratio is ${SUBJECT} / ${BASELINE}.\n`,
+  );
+  printHead(["Fault"], [...[...deployments.keys()].map((name) => `${name} (s)`), "Ratio"]);
   for (const row of rows) printRow(...row);
   console.log(`\nControllers: ${versions.join("; ")}.`);
   console.log(`All deployments: ${dataPlane.join("; ")}; schemas of OVN 26.03; BFD at 100 ms × 3.`);

@@ -41,11 +41,11 @@ if (releases.length === 0 || parts.length === 0) {
 
 useTemporaryDirectory();
 for (const release of releases) {
-  printHead([`OVN ${release}`], ["result"]);
+  printHead([`OVN ${release}`], ["Result"]);
   for (const [, measure] of parts) {
     const cleanUps: (() => unknown)[] = [];
     try {
-      if (!(await measure(release, (task) => cleanUps.unshift(task)))) process.exitCode = 1;
+      await measure(release, (task) => cleanUps.unshift(task));
     } finally {
       for (const cleanUp of cleanUps) await cleanUp();
     }

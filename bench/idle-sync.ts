@@ -46,11 +46,11 @@ async function measureIdleSync(dataset: Dataset): Promise<string[]> {
   }
 }
 
-printHead(["zone"], ["routes", ...listUsageColumns(checkouts.length > 1)]);
+printHead(["The zone"], ["Routes", ...listUsageColumns(checkouts.length > 1)]);
 for (const routes of sizes) {
   const learning = { ...createRouteScenario(routes).dataset, remoteBindings: true };
   const advertising = { ...learning, routes: 0, ownRoutes: Math.round(routes / learning.attached) };
-  printRow("advertises", routes, ...(await measureIdleSync(advertising)));
-  printRow("learns", routes, ...(await measureIdleSync(learning)));
+  printRow("Advertises", routes, ...(await measureIdleSync(advertising)));
+  printRow("Learns", routes, ...(await measureIdleSync(learning)));
 }
 console.log(`\n${describeMachine()}`);

@@ -19,11 +19,12 @@ import type { WanLink } from "#test/harness/wan/wide-area-network";
 import { DistantDeployment } from "../test/harness/icctl/distant-deployment.ts";
 import { exitWithError, selectEntries } from "./ctl/options.ts";
 import { printHead, printRow } from "./markdown.ts";
+import { reportMiss } from "./misses.ts";
 import { describeMachine } from "./sync/report.ts";
 
 const COMMAND_TIMEOUT_MS = 600_000;
 const BYTES_PER_KBIT = 125;
-const COLUMNS = ["round trips", "connections", "s"] as const;
+const COLUMNS = ["Round trips", "Connections", "Time (s)"] as const;
 
 type Measurement = Record<(typeof COLUMNS)[number], number>;
 
@@ -97,9 +98,9 @@ async function measure(scenario: Scenario, directory: string): Promise<Measureme
   try {
     await promisify(execFile)(join(directory, program), args, { env, timeout: COMMAND_TIMEOUT_MS });
     return {
-      "round trips": network.roundTrips,
-      connections: network.links.flatMap(({ connections }) => connections).length,
-      s: (performance.now() - startedAt) / 1000,
+      "Round trips": network.roundTrips,
+      Connections: network.links.flatMap(({ connections }) => connections).length,
+      "Time (s)": (performance.now() - startedAt) / 1000,
     };
   } finally {
     await scenario.undo?.();
@@ -112,21 +113,23 @@ async function measureCells(scenario: Scenario, directory: string): Promise<stri
     while (results.length < runs) results.push(await measure(scenario, directory));
   } catch (error) {
     console.error(`bench: ${error}`);
-    process.exitCode = 1;
+    reportMiss(`\`${scenario.line}\` failed`);
     return COLUMNS.map(() => "failed");
   }
   return COLUMNS.map((column) => {
     const sorted = results.map((result) => result[column]).sort((left, right) => left - right);
-    return sorted[Math.floor(sorted.length / 2)]?.toFixed(column === "s" ? 1 : 0) ?? "";
+    return sorted[Math.floor(sorted.length / 2)]?.toFixed(column === "Time (s)" ? 1 : 0) ?? "";
   });
 }
 
 const [roundTripMs, rate, runs] = [parsePositive("rtt"), parsePositive("rate"), parsePositive("runs")];
 const scenarios = selectEntries("--only", values.only, SCENARIOS);
 const builds = selectEntries("--builds", values.builds, {
-  this: join(ROOT, "bin"),
-  ...(values.against === undefined ? {} : { against: join(values.against, "bin") }),
-  ovn: "/usr/bin",
+  this: { title: "ovn-ic-tools", directory: join(ROOT, "bin") },
+  ...(values.against === undefined
+    ? {}
+    : { against: { title: "Baseline", directory: join(values.against, "bin") } }),
+  ovn: { title: "OVN", directory: "/usr/bin" },
 });
 
 const deployment = await DistantDeployment.start();
@@ -134,15 +137,12 @@ const { network, icNb, env } = await deployment.connect("ssl");
 try {
   network.setLatency(roundTripMs);
   for (const link of network.links) link.bytesPerSecond = rate * BYTES_PER_KBIT;
-  const headings = builds.flatMap(([build]) => COLUMNS.map((column) => `${build}: ${column}`));
-  printHead([`at ${roundTripMs} ms`], headings);
+  printHead([`Command, with a round trip of ${roundTripMs} ms`, "Program"], COLUMNS);
   for (const [, scenario] of scenarios) {
-    const cells = [`\`${scenario.line}\`${scenario.note === undefined ? "" : `, ${scenario.note}`}`];
-    for (const [build, directory] of builds) {
-      const hasProgram = build !== "ovn" || scenario.line.startsWith("ovn-ic-nbctl");
-      cells.push(...(hasProgram ? await measureCells(scenario, directory) : COLUMNS.map(() => "")));
-    }
-    printRow(...cells);
+    const command = `\`${scenario.line}\`${scenario.note === undefined ? "" : `, ${scenario.note}`}`;
+    for (const [build, { title, directory }] of builds)
+      if (build !== "ovn" || scenario.line.startsWith("ovn-ic-nbctl"))
+        printRow(command, title, ...(await measureCells(scenario, directory)));
   }
   console.log(`\nMachine: ${describeMachine()}; load average ${loadavg()[0]?.toFixed(1)}.`);
 } finally {

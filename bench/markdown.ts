@@ -1,8 +1,8 @@
 /** Formats the Markdown tables that the benchmarks print, and that RESULTS.md collects. */
 
-/** Formats one row of a table. */
+/** Formats one row of a table. Numbers get thousands separators. */
 export function formatRow(cells: readonly (string | number)[]): string {
-  return `| ${cells.join(" | ")} |`;
+  return `| ${cells.map((cell) => cell.toLocaleString("en-US")).join(" | ")} |`;
 }
 
 /** Formats the head of a table, in which the columns of `labels` precede the right-aligned ones of `values`. */

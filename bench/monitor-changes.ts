@@ -49,7 +49,7 @@ const scenarios = selectEntries("--only", values.only, SCENARIOS).map(([, scenar
 // The path is relative to dist/run, because the benchmark is bundled into that directory before it runs.
 const root = join(import.meta.dirname, "../..");
 const builds: Build[] = [
-  { name: "This checkout", checkout: root },
+  { name: "ovn-ic-tools", checkout: root },
   ...(values.against === undefined ? [] : [{ name: "Baseline", checkout: values.against }]),
 ];
 
@@ -75,7 +75,7 @@ function printValues(label: string, cells: readonly number[], digits = 2): void 
 
 async function printTable(deployment: MonitoredDeployment, pids: readonly number[]): Promise<void> {
   const columns = [...builds.map(({ name }) => name), ...(builds.length > 1 ? ["Ratio"] : [])];
-  printHead([`${tenants} tenants`], columns);
+  printHead([`Event, with ${tenants.toLocaleString("en-US")} tenants`], columns);
   await delay(COLLECTION_DELAY_MS);
   await waitForMonitors(pids);
   printValues(

@@ -32,8 +32,6 @@ const { values } = parseArgs({
 // The path is relative to dist/run, because the benchmark is bundled into that directory before it runs.
 const root = join(import.meta.dirname, "../..");
 const checkouts = values.against === undefined ? [root] : [root, values.against];
-/** The CPU seconds at the previous size, by the label of the row. */
-const previousSeconds = new Map<string, number>();
 
 async function measureRow(label: string, size: number, deployment: ShapeDeployment): Promise<void> {
   if (values.snapshots !== undefined)
@@ -43,22 +41,19 @@ async function measureRow(label: string, size: number, deployment: ShapeDeployme
     command: [join(checkout, "bin/ovn-icctl"), "status", "--fail-on=never", deployment.configOption],
   }));
   const usages = await measureMedianUsage(variants, Number(values.runs), Number(values["cpu-limit"]));
-  const { cpuSeconds = Number.NaN, stdout = "" } = usages[0] ?? {};
-  const growth = cpuSeconds / (previousSeconds.get(label) ?? Number.NaN);
-  previousSeconds.set(label, cpuSeconds);
+  const { stdout = "" } = usages[0] ?? {};
   const paths = /^Paths between zones: ([^;.]*)/m.exec(stdout)?.[1] ?? "";
-  const cells = [...formatUsageCells(usages), Number.isFinite(growth) ? growth.toFixed(2) : ""];
-  printRow(label, paths, size, ...cells);
+  printRow(label, paths, size, ...formatUsageCells(usages));
 }
 
-async function measureShape(name: string, shape: Shape, size: number, directory: string): Promise<void> {
+async function measureShape(shape: Shape, size: number, directory: string): Promise<void> {
   const deployment = new ShapeDeployment(join(root, "bin/ovn-icctl"), directory, shape);
   try {
     deployment.populate(size);
-    await measureRow(name, size, deployment);
+    await measureRow(shape.title, size, deployment);
     if (values["no-outage"]) return;
     deployment.causeOutage(size);
-    await measureRow(`${name}, ${shape.outage.name}`, size, deployment);
+    await measureRow(`${shape.title}, ${shape.outage.name}`, size, deployment);
   } finally {
     deployment.stop();
   }
@@ -66,19 +61,18 @@ async function measureShape(name: string, shape: Shape, size: number, directory:
 
 const shapes = values.only.split(",").map((name) => {
   const shape = SHAPES[name];
-  if (shape !== undefined) return { name, shape };
+  if (shape !== undefined) return shape;
   console.error(`bench: --only: unknown shape "${name}": expected ${Object.keys(SHAPES).join(", ")}`);
   return process.exit(1);
 });
 if (values.snapshots !== undefined) mkdirSync(values.snapshots, { recursive: true });
 
-const columns = ["size", ...listUsageColumns(values.against !== undefined), "growth"];
-printHead(["shape", "paths"], columns);
+printHead(["Layout", "Paths"], ["Size", ...listUsageColumns(values.against !== undefined)]);
 const directory = mkdtempSync(join(tmpdir(), "ov-bench-"));
 try {
-  for (const { name, shape } of shapes)
+  for (const shape of shapes)
     for (const size of values.sizes?.split(",").map(Number) ?? shape.sizes)
-      await measureShape(name, shape, size, join(directory, "sandbox"));
+      await measureShape(shape, size, join(directory, "sandbox"));
 } finally {
   rmSync(directory, { recursive: true });
 }

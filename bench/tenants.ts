@@ -93,7 +93,10 @@ async function measureCells(sandbox: Sandbox, line: string): Promise<string[]> {
 }
 
 async function printTable(sandbox: Sandbox, tenants: number): Promise<void> {
-  printHead([`${tenants} tenants`], listUsageColumns(values.against !== undefined));
+  printHead(
+    [`Command, with ${tenants.toLocaleString("en-US")} tenants`],
+    listUsageColumns(values.against !== undefined),
+  );
   for (const line of commands) printRow(`\`${line}\``, ...(await measureCells(sandbox, line)));
   console.log(`\nMachine: ${describeMachine()}; load average ${loadavg()[0]?.toFixed(1)}.\n`);
 }

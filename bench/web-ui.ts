@@ -13,6 +13,7 @@ import { mkdtempSync, rmSync, statSync } from "node:fs";
 import { availableParallelism, loadavg, tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Browser, Page } from "playwright-core";
+import { upperFirst } from "#core/util/upper-first";
 import { openTopology, startBrowser } from "../test/harness/web/browser.ts";
 import { printHead, printRow } from "./markdown.ts";
 import { DatabaseTemplate, stopAll } from "./sync/databases.ts";
@@ -34,7 +35,7 @@ try {
   try {
     const visits: PageTimings[] = [];
     for (let run = 0; run < RUNS; run++) visits.push(await measurePage(browser));
-    printHead([`median of ${RUNS}`], ["wall ms", "CPU ms"]);
+    printHead([`Median of ${RUNS} visits`], ["Time (ms)", "CPU (ms)"]);
     for (const name of Object.keys(visits[0] ?? {})) {
       const median = (which: keyof Timing) => {
         const times = visits
@@ -42,7 +43,7 @@ try {
           .sort((left, right) => left - right);
         return times[times.length >> 1]?.toFixed(0) ?? "";
       };
-      printRow(name, median("elapsed"), median("cpu"));
+      printRow(upperFirst(name), median("elapsed"), median("cpu"));
     }
   } finally {
     await browser.close();

@@ -162,8 +162,8 @@ export async function measureMedianUsage(
 
 /** Returns the titles of the columns that `formatUsageCells` fills. */
 export function listUsageColumns(isComparison: boolean): string[] {
-  const comparison = ["against: CPU s", "against: MiB", "CPU ratio", "memory ratio"];
-  return ["CPU s", "MiB", ...(isComparison ? comparison : [])];
+  const comparison = ["Baseline CPU (s)", "Baseline memory (MiB)", "CPU ratio", "Memory ratio"];
+  return ["CPU (s)", "Memory (MiB)", ...(isComparison ? comparison : [])];
 }
 
 /** Formats the usage of one checkout, or that of two checkouts and their ratios. */

@@ -7,12 +7,13 @@ import { PingWatcher } from "#test/harness/ping/ping-watcher";
 import type { OvnRelease } from "#test/harness/programs/ovn-releases";
 import { ensureOvnRoot } from "#test/harness/programs/ovn-releases";
 import { printRow } from "../markdown.ts";
+import { reportMiss } from "../misses.ts";
 
 const CUTS_PER_DIRECTION = 8;
 const MAX_DETECTION_MS = 3000;
 
-/** Counts the alarms during drains and a failover, and times the detection of cuts. Returns false on a miss. */
-export async function measureAlarms(drains: number, release: OvnRelease, cleanUp: CleanUp): Promise<boolean> {
+/** Counts the alarms during drains and a failover, and times the detection of cuts. */
+export async function measureAlarms(drains: number, release: OvnRelease, cleanUp: CleanUp): Promise<void> {
   await requireNetworking();
   const options = { ovnRoot: ensureOvnRoot(release) };
   const { sandbox, underlay, gw1a, gw1b, gw2 } = await startRedundantGateways(cleanUp, options);
@@ -78,5 +79,6 @@ export async function measureAlarms(drains: number, release: OvnRelease, cleanUp
   const hasFailoverAlarm =
     watchers.gw1b.log.includes("is down") || countLogged("gw1b in zone az1 is down") > 0;
   printRow("Alarm for the standby gateway during a failover", hasFailoverAlarm ? "yes" : "no");
-  return falseAlarms === 0 && !hasFailoverAlarm && slowest <= MAX_DETECTION_MS;
+  if (falseAlarms > 0 || hasFailoverAlarm) reportMiss("a drain or a failover raised a false alarm");
+  if (slowest > MAX_DETECTION_MS) reportMiss(`a cut was detected after more than ${MAX_DETECTION_MS} ms`);
 }

@@ -11,6 +11,7 @@ import { transitCommands } from "#test/harness/packets/topology";
 import { PingWatcher } from "#test/harness/ping/ping-watcher";
 import type { OvnRelease } from "#test/harness/programs/ovn-releases";
 import { printRow } from "../markdown.ts";
+import { reportMiss } from "../misses.ts";
 
 const ZONES = Array.from({ length: 50 }, (_, i) => i + 10);
 const SWITCHES = Array.from({ length: 9 }, (_, i) => i + 1);
@@ -20,12 +21,12 @@ const MAX_CPU_PERCENT = 5;
 const INNER_OFFSET = 58;
 const ETHERNET_HEADER_BYTES = 14;
 
-/** Measures the CPU use of a watcher with working and with cut tunnels. Returns false on a miss. */
+/** Measures the CPU use of a watcher with working and with cut tunnels. */
 export async function measureCpu(
   sampleSeconds: number,
   release: OvnRelease,
   cleanUp: CleanUp,
-): Promise<boolean> {
+): Promise<void> {
   const oracle = await PacketOracle.start(release, ["az1"]);
   cleanUp(() => oracle.stop());
   const { sandbox } = oracle.lab;
@@ -57,15 +58,14 @@ export async function measureCpu(
   await waitForAll("up");
   printRow(`Alarms when ${ZONES.length} zones join`, `${watcher.log.split("is down").length - 1} down`);
 
-  const results = [await sampleCpu(watcher, sampleSeconds, "all up")];
+  await sampleCpu(watcher, sampleSeconds, "all up");
   const changeSb = (i: number) => sandbox.run("ovn-nbctl", ["ls-add", `ls${i}`], "az1");
-  results.push(await sampleCpu(watcher, sampleSeconds, "all up, one SB change per second", changeSb));
+  await sampleCpu(watcher, sampleSeconds, "all up, one SB change per second", changeSb);
   isCut = true;
   const start = performance.now();
   await waitForAll("down");
   printRow("Time to detect that all tunnels are cut", `${Math.round(performance.now() - start)} ms`);
-  results.push(await sampleCpu(watcher, sampleSeconds, "all down"));
-  return results.every((percent) => percent <= MAX_CPU_PERCENT);
+  await sampleCpu(watcher, sampleSeconds, "all down");
 }
 
 function listZoneCommands(n: number): string[] {
@@ -85,7 +85,7 @@ async function sampleCpu(
   sampleSeconds: number,
   title: string,
   eachSecond?: (i: number) => Promise<unknown>,
-): Promise<number> {
+): Promise<void> {
   // The sum of utime, stime, cutime and cstime (proc(5)) includes child processes. A tick is 1 % of a second.
   const readTicks = () =>
     readFileSync(`/proc/${watcher.pid}/stat`, "utf8")
@@ -100,7 +100,7 @@ async function sampleCpu(
   const percent = (readTicks() - ticks) / seconds;
   const rate = ((await watcher.countProbes("sent")) - sent) / seconds;
   printRow(`CPU use, ${title}`, `${percent.toFixed(1)}% of a core, ${rate.toFixed(0)} probes/s`);
-  return percent;
+  if (percent > MAX_CPU_PERCENT) reportMiss(`the CPU use (${title}) exceeds ${MAX_CPU_PERCENT}% of a core`);
 }
 
 /** Converts an encapsulated IPv4 echo request to its reply. Swapping fields leaves the checksums valid. */

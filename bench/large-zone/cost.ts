@@ -7,7 +7,7 @@ import type { LargeZone } from "./deployment.ts";
 import { sumCpuTimeMs } from "./deployment.ts";
 
 const SERVERS = ["az1/nb", "az1/sb", "ic-nb", "ic-sb"];
-const COLUMNS = ["wall s", "longest wait s", "CPU s", "servers' CPU s", "MiB"] as const;
+const COLUMNS = ["Time (s)", "Longest wait (s)", "CPU (s)", "Servers' CPU (s)", "Memory (MiB)"] as const;
 
 export type Cost = Record<(typeof COLUMNS)[number], number>;
 
@@ -33,11 +33,11 @@ export async function measureCost(zone: LargeZone, run: () => Promise<ProgramUsa
     // The last probes also wait for the work that the servers do after a client disconnects.
     const waits = await endProbes();
     return {
-      "wall s": seconds,
-      "longest wait s": Math.max(...waits) / 1000,
-      "CPU s": cpuSeconds,
-      "servers' CPU s": (sumCpuTimeMs(servers) - serversBefore) / 1000,
-      MiB: memory,
+      "Time (s)": seconds,
+      "Longest wait (s)": Math.max(...waits) / 1000,
+      "CPU (s)": cpuSeconds,
+      "Servers' CPU (s)": (sumCpuTimeMs(servers) - serversBefore) / 1000,
+      "Memory (MiB)": memory,
     };
   } finally {
     await endProbes();
@@ -58,22 +58,26 @@ export async function measureSeries<T extends { readonly name: string }>(
 
 /** Formats the head of a table whose rows start with a program and a build. */
 export function formatCostHead(columns: readonly string[] = COLUMNS): string {
-  return formatHead(["", "Build"], columns);
+  return formatHead(["Program", "Build"], columns);
 }
 
 /** Formats the medians of each build, followed by the ratios of the first build to the last. */
 export function formatCostRows(program: string, series: readonly CostSeries[]): string {
   const getMedian = ({ costs }: CostSeries, column: keyof Cost) =>
     summarizeValues(costs.map((cost) => cost[column]))?.median ?? Number.NaN;
-  const rows = series.map((buildSeries, i) => [
-    i === 0 ? program : "",
+  const rows = series.map((buildSeries) => [
+    program,
     buildSeries.build,
-    ...COLUMNS.map((column) => getMedian(buildSeries, column).toFixed(column === "MiB" ? 0 : 2)),
+    ...COLUMNS.map((column) => getMedian(buildSeries, column).toFixed(column === "Memory (MiB)" ? 0 : 2)),
   ]);
   const [first, last] = [series[0], series.slice(1).at(-1)];
   if (first !== undefined && last !== undefined) {
     const ratios = COLUMNS.map((column) => getMedian(first, column) / getMedian(last, column));
-    rows.push(["", `${first.build} / ${last.build}`, ...ratios.map((ratio) => `**${ratio.toFixed(2)}**`)]);
+    rows.push([
+      program,
+      `${first.build} / ${last.build}`,
+      ...ratios.map((ratio) => `**${ratio.toFixed(2)}**`),
+    ]);
   }
   return rows.map(formatRow).join("\n");
 }

@@ -13,6 +13,8 @@ interface Outage {
 }
 
 export interface Shape {
+  /** Names the shape in tables. */
+  readonly title: string;
   readonly sizes: readonly number[];
   readonly isKubeOvn?: boolean;
   /** Default: 2. */
@@ -234,20 +236,35 @@ const NO_BACKENDS: Outage = {
 };
 
 export const SHAPES: Readonly<Record<string, Shape>> = {
-  nodes: { sizes: [100, 1000], isKubeOvn: true, addItem: addNode, outage: NO_ALLOW_POLICY },
-  subnets: { sizes: [50, 200], isKubeOvn: true, addItem: addSubnet, outage: NO_ALLOW_POLICY },
+  nodes: {
+    title: "kube-ovn nodes",
+    sizes: [100, 1000],
+    isKubeOvn: true,
+    addItem: addNode,
+    outage: NO_ALLOW_POLICY,
+  },
+  subnets: {
+    title: "kube-ovn subnets",
+    sizes: [50, 200],
+    isKubeOvn: true,
+    addItem: addSubnet,
+    outage: NO_ALLOW_POLICY,
+  },
   routers: {
+    title: "Full mesh",
     sizes: [15, 45, 100],
     addItem: (zone, i) => addRouter(zone, i, "ts1", `169.254.100.${10 + 2 * i + zone}/24`),
     outage: GATEWAY_DOWN,
   },
   tags: {
+    title: "Tenants with route tags",
     sizes: [100, 300],
     getTransitSwitch: () => TAG_SWITCH,
     addItem: addTagTenant,
     outage: GATEWAY_DOWN,
   },
   "tags-service": {
+    title: "Tenants with a shared service",
     sizes: [100, 300],
     getTransitSwitch: () => TAG_SWITCH,
     prepare: addSharedService,
@@ -255,24 +272,38 @@ export const SHAPES: Readonly<Record<string, Shape>> = {
     outage: GATEWAY_DOWN,
   },
   "floating-ips": {
+    title: "Floating IPs",
     sizes: [500, 2000],
     prepare: addPrivateNetwork,
     addItem: addFloatingIp,
     outage: GATEWAY_DOWN,
   },
   "load-balancers": {
+    title: "Load balancers",
     sizes: [500, 2000],
     prepare: addVmNetwork,
     addItem: addLoadBalancer,
     outage: NO_BACKENDS,
   },
-  acls: { sizes: [500, 2000], prepare: addVmNetwork, addItem: addAcl, outage: GATEWAY_DOWN },
+  acls: {
+    title: "ACLs",
+    sizes: [500, 2000],
+    prepare: addVmNetwork,
+    addItem: addAcl,
+    outage: GATEWAY_DOWN,
+  },
   hub: {
+    title: "Hub and spokes",
     sizes: [50, 200],
     zones: 3,
     getTransitSwitch: (i) => `spoke${i}`,
     addItem: addHubTenant,
     outage: GATEWAY_DOWN,
   },
-  routes: { sizes: [5000, 20_000], addItem: addRoute, outage: GATEWAY_DOWN },
+  routes: {
+    title: "Routes",
+    sizes: [5000, 20_000],
+    addItem: addRoute,
+    outage: GATEWAY_DOWN,
+  },
 };

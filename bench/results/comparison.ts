@@ -1,5 +1,6 @@
 /** The programs that RESULTS.md compares, and the format of its tables. */
 import { join } from "node:path";
+import { upperFirst } from "#core/util/upper-first";
 import { ROOT } from "#test/harness/programs/built-programs";
 import { ensureOvnRoot } from "#test/harness/programs/ovn-releases";
 import { formatHead, formatRow } from "../markdown.ts";
@@ -71,7 +72,7 @@ function formatCells({ metric, unit, cells }: MetricRow, index: number): string[
   const upstream = cells[index];
   if (!upstream || !nodejs || !native) throw new Error(`"${metric}" was not measured for every program`);
   return [
-    `${metric} (${unit})`,
+    `${upperFirst(metric)} (${unit})`,
     String(Math.min(upstream.count, nodejs.count, native.count)),
     ...[upstream, nodejs, native].map(formatSummary),
     ...[nodejs, native].map(({ median }) => formatRatio(median / upstream.median)),

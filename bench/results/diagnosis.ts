@@ -17,8 +17,8 @@ export function reportDiagnosis(runs: number, isTrial: boolean): string {
     readTables("tenants", `--runs=${runs}`, tenants, "--vms-on-gateways", commands, ...options);
   return `OVN has no such commands. They run on Node.js. Each value is the median of the CPU time or of the peak memory.
 
-\`status\` in one routing domain with two zones. *Size* is the number of routers of each zone on one transit switch. In \`routers\`, they form
-a full mesh. In \`tags\`, route tags separate them into tenants. In \`tags-service\`, all of these tenants also reach one shared service.
+\`status\` in one routing domain with two zones. *Size* is the number of routers of each zone on one transit switch. They form a full mesh,
+or route tags separate them into tenants, which can also reach one shared service.
 
 ${measureShapes("routers", "100")}
 

@@ -40,7 +40,7 @@ ${readTables("endurance", `--seconds=${seconds}`, `--changes=${changes}`, `--hou
 /** Measures commands whose servers are distant, and returns the section's text. */
 export function reportLatency(roundTripMs: number): string {
   return `Three small zones and two IC clusters, with TLS. Only the command is distant from the servers. The round trips include the TCP and TLS handshakes,
-but TCP slow start is not simulated. *this* is ovn-ic-tools on Node.js, and *ovn* is the system's \`ovn-ic-nbctl\`. Each value comes from one run.
+but TCP slow start is not simulated. ovn-ic-tools runs on Node.js, and OVN's \`ovn-ic-nbctl\` is that of the system. Each value comes from one run.
 OVN's program tries the remotes in random order, so its result for three remotes varies.
 
 ${readTables("latency", `--rtt=${roundTripMs}`)}`;

@@ -1,12 +1,13 @@
 /** Runs a benchmark in its own process, so that garbage from other sections cannot delay its measurements. */
 import { spawnSync } from "node:child_process";
 import { ROOT } from "#test/harness/programs/built-programs";
+import { MISS_LABEL } from "../misses.ts";
 
 /**
- * Returns the output of a benchmark. One that misses its target or has an invalid run still prints a usable table,
- * so its exit status only becomes that of this process.
+ * Returns the output of a benchmark. One that reports a miss still prints usable tables, so its exit status only
+ * becomes that of this process.
  *
- * @throws Error if the benchmark prints no table.
+ * @throws Error if the benchmark fails without reporting a miss
  */
 export function runBenchmark(name: string, ...options: readonly string[]): string {
   const { stdout, status } = spawnSync(
@@ -18,14 +19,19 @@ export function runBenchmark(name: string, ...options: readonly string[]): strin
       stdio: ["ignore", "pipe", "inherit"],
     },
   );
-  if (!/^\|/m.test(stdout)) throw new Error(`the benchmark ${name} exited with status ${status}`);
-  if (status === 0) return stdout.trimEnd();
-  process.exitCode = 1;
-  return `${stdout.trimEnd()}\n| **The benchmark exited with status ${status}.** |`;
+  if (status !== 0) {
+    if (!stdout.includes(MISS_LABEL)) throw new Error(`the benchmark ${name} did not finish`);
+    process.exitCode = 1;
+  }
+  return stdout.trimEnd();
 }
 
-/** Runs a benchmark, and returns its tables, followed by the command that repeats it. */
+/** Runs a benchmark, and returns its tables and misses, followed by the command that repeats it. */
 export function readTables(name: string, ...options: readonly string[]): string {
-  const tables = runBenchmark(name, ...options).match(/^\|.*(\n\|.*)*/gm) ?? [];
-  return [...tables, `Command: \`${["npm run bench --", name, ...options].join(" ")}\``].join("\n\n");
+  const output = runBenchmark(name, ...options);
+  const tables = output.match(/^\|.*(\n\|.*)*/gm) ?? [];
+  const misses = output.split("\n").filter((line) => line.startsWith(MISS_LABEL));
+  return [...tables, ...misses, `Command: \`${["npm run bench --", name, ...options].join(" ")}\``].join(
+    "\n\n",
+  );
 }
