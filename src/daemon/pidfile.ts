@@ -23,10 +23,9 @@ import {
   writeSync,
 } from "node:fs";
 import { basename } from "node:path";
+import { NotRegularFileError, openRegularFile } from "#core/util/regular-file";
 import { getErrno } from "#core/util/system-error";
 import type { Syscalls } from "#platform/system-calls";
-
-const { O_NOFOLLOW, O_NONBLOCK, O_RDWR } = constants;
 
 /**
  * Thrown if the pidfile belongs to another running daemon, or if an unexpected file exists at the pidfile's
@@ -106,13 +105,15 @@ function tryInstall(tempPath: string, path: string, syscalls: Syscalls | null): 
   if (tryIgnoringErrno("EEXIST", () => linkSync(tempPath, path))) return true;
   let old: number;
   try {
-    old = openExisting(path);
+    // Another user may control the directory.
+    old = openRegularFile(path, constants.O_RDWR);
   } catch (error) {
     if (getErrno(error) === "ENOENT") return false;
+    if (error instanceof NotRegularFileError)
+      throw new PidfileHeldError(`${path}: not a regular file; remove it or choose another pidfile`);
     throw error;
   }
   try {
-    if (!fstatSync(old).isFile()) throw notAPidfileError(path);
     // A process must lock a stale pidfile before replacing the file. Otherwise, if two daemons started at the
     // same time, both could replace the file.
     const free = syscalls?.lockFile(old) ?? true;
@@ -126,23 +127,6 @@ function tryInstall(tempPath: string, path: string, syscalls: Syscalls | null): 
   } finally {
     closeSync(old);
   }
-}
-
-/**
- * Opens an existing pidfile. Another user may control the directory, so this function neither follows
- * symbolic links nor blocks on a FIFO.
- */
-function openExisting(path: string): number {
-  try {
-    return openSync(path, O_RDWR | O_NOFOLLOW | O_NONBLOCK);
-  } catch (error) {
-    if (["ELOOP", "EISDIR", "ENXIO"].includes(getErrno(error))) throw notAPidfileError(path);
-    throw error;
-  }
-}
-
-function notAPidfileError(path: string): PidfileHeldError {
-  return new PidfileHeldError(`${path}: not a regular file; remove it or choose another pidfile`);
 }
 
 /** Calls `act`. Returns false if the call fails with the `expected` error code. */

@@ -5,9 +5,9 @@
  */
 import { closeSync, constants, fstatSync, lstatSync, openSync, readlinkSync } from "node:fs";
 import { resolve } from "node:path";
-import { getErrno } from "#core/util/system-error";
+import { NotRegularFileError, openRegularFile } from "#core/util/regular-file";
 
-const { O_APPEND, O_CREAT, O_DIRECTORY, O_NOFOLLOW, O_NONBLOCK, O_RDONLY, O_WRONLY } = constants;
+const { O_APPEND, O_CREAT, O_DIRECTORY, O_NOFOLLOW, O_RDONLY, O_WRONLY } = constants;
 
 /** Maximum number of symbolic links in one path, as in path_resolution(7). */
 const MAX_SYMLINKS = 40;
@@ -31,18 +31,15 @@ export function safeOpenAppend(path: string, mode: number): number {
   const last = names.pop() ?? "";
   const directory = openDirectory(names);
   try {
-    // O_NONBLOCK prevents blocking on a FIFO.
-    const flags = O_WRONLY | O_APPEND | O_CREAT | O_NOFOLLOW | O_NONBLOCK;
-    const file = openSync(pathInDirectory(directory, last), flags, mode);
+    const file = openRegularFile(pathInDirectory(directory, last), O_WRONLY | O_APPEND | O_CREAT, mode);
     if (isSingleLinkRegularFile(file)) return file;
     closeSync(file);
     throw notRegularFileError();
   } catch (error) {
-    const code = getErrno(error);
-    if (code === "ELOOP") throw new UnsafeFileError("symbolic links are not allowed with --user");
-    // ENXIO means that the file is a FIFO without a reader.
-    if (code === "ENXIO") throw notRegularFileError();
-    throw error;
+    if (!(error instanceof NotRegularFileError)) throw error;
+    throw error.isSymbolicLink
+      ? new UnsafeFileError("symbolic links are not allowed with --user")
+      : notRegularFileError();
   } finally {
     closeSync(directory);
   }

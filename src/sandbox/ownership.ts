@@ -2,7 +2,9 @@
 // shell evaluates. The files must therefore belong to the current user. This is especially important when
 // running as root.
 
-import { closeSync, constants, fstatSync, openSync, readFileSync, statSync } from "node:fs";
+import { statSync } from "node:fs";
+import { INPUT_LIMITS } from "#core/util/input-limits";
+import { readRegularFile } from "#core/util/regular-file";
 import { describeErrno, getErrno } from "#core/util/system-error";
 import { SandboxError } from "./error.ts";
 
@@ -17,25 +19,17 @@ export function assertOwnedByUser(path: string): void {
  * @throws SandboxError if the file belongs to another user or is not a regular file.
  */
 export function readOwnedFile(path: string): string | null {
-  let file: number;
+  let file: ReturnType<typeof readRegularFile>;
   try {
-    // O_NONBLOCK prevents blocking on a FIFO.
-    file = openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
+    file = readRegularFile(path, INPUT_LIMITS.config);
   } catch (error) {
     if (getErrno(error) === "ENOENT") return null;
     throw new SandboxError(
       `${path}: not a valid sandbox file (${describeErrno(error)}); remove it if it is not needed`,
     );
   }
-  try {
-    const stats = fstatSync(file);
-    checkOwner(path, stats.uid);
-    if (!stats.isFile())
-      throw new SandboxError(`${path}: not a valid sandbox file; remove it if it is not needed`);
-    return readFileSync(file, "utf8");
-  } finally {
-    closeSync(file);
-  }
+  checkOwner(path, file.stats.uid);
+  return file.text;
 }
 
 function checkOwner(path: string, owner: number): void {

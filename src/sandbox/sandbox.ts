@@ -4,10 +4,11 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { JsonObject, OvsSchema } from "ovsdb-client-ts";
-import { INPUT_LIMITS, onAbort, readTextFile } from "ovsdb-client-ts/internal";
+import { onAbort, readTextFile } from "ovsdb-client-ts/internal";
 import { formatDatabaseFile } from "ovsdb-client-ts/testing";
 import { extendSchema } from "#core/model/rbac/index";
 import { ADVERTISE_OPTION, LEARN_OPTION } from "#core/schema/keys/index";
+import { INPUT_LIMITS } from "#core/util/input-limits";
 import { describeErrno } from "#core/util/system-error";
 import type { IcAccess, SandboxLayout, SandboxZone } from "./directory.ts";
 import {

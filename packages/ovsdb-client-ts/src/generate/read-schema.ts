@@ -2,7 +2,7 @@ import { Connection } from "../jsonrpc/connection.ts";
 import type { JsonValue } from "../jsonrpc/json.ts";
 import { isJsonArray, parseJson } from "../jsonrpc/json.ts";
 import { ConnectionError, SchemaError, UsageError } from "../support/errors.ts";
-import { INPUT_LIMITS, InputError, readTextFile } from "../support/read-file.ts";
+import { InputError, MAX_SCHEMA_BYTES, readTextFile } from "../support/read-file.ts";
 import { connect } from "../transport/connect.ts";
 import { isPassive, parseRemotes } from "../transport/remote.ts";
 import type { TlsOptions } from "../transport/tls.ts";
@@ -47,7 +47,7 @@ export async function readSchema(source: string, options: ReadSchemaOptions): Pr
 /** Reads a schema or its documentation. @throws UsageError if the file is too large or not UTF-8; file system errors. */
 export function readSourceFile(file: string): string {
   try {
-    return readTextFile(file, INPUT_LIMITS.schema);
+    return readTextFile(file, MAX_SCHEMA_BYTES);
   } catch (error) {
     throw error instanceof InputError
       ? new UsageError(`${file}: could not be read (${error.message})`)

@@ -30,8 +30,9 @@ export { findClosestMatch } from "../support/nearest.ts";
 export {
   BoundedBuffer,
   decodeText,
-  INPUT_LIMITS,
   InputError,
+  MAX_PEM_BYTES,
+  MAX_SCHEMA_BYTES,
   readPemFile,
   readTextFile,
 } from "../support/read-file.ts";

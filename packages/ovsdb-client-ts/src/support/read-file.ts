@@ -7,21 +7,10 @@ import { closeSync, openSync, readSync } from "node:fs";
 const MIB = 2 ** 20;
 const CHUNK_BYTES = 64 * 1024;
 
-/** The size limit of each kind of input, in bytes. ovn-ic-config(5) has the same table. */
-export const INPUT_LIMITS = {
-  token: MIB,
-  params: MIB,
-  pem: 4 * MIB,
-  config: 4 * MIB,
-  schema: 16 * MIB,
-  mutes: 16 * MIB,
-  /** Linux limits a command line to 6 MiB, and quoting makes it longer. */
-  batchLine: 32 * MIB,
-  manifest: 16 * MIB,
-  transaction: 64 * MIB,
-  plan: 64 * MIB,
-  snapshot: 1024 * MIB,
-} as const;
+/** The size limit of a file with keys or certificates. */
+export const MAX_PEM_BYTES = 4 * MIB;
+/** The size limit of a schema file. */
+export const MAX_SCHEMA_BYTES = 16 * MIB;
 
 /** The error for input that is too large, or is not UTF-8. */
 export class InputError extends Error {
@@ -86,7 +75,7 @@ export function readTextFile(file: string | number, maxBytes: number): string {
 export function readPemFile(file: string): Buffer {
   // Latin-1 maps each byte to itself. A bundle of concatenated files has a mark before each of them.
   return Buffer.from(
-    readBytes(file, INPUT_LIMITS.pem)
+    readBytes(file, MAX_PEM_BYTES)
       .toString("latin1")
       .replace(/^\xef\xbb\xbf/gm, ""),
     "latin1",

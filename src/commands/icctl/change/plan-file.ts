@@ -2,9 +2,10 @@
 // checks that the new plan matches the saved plan.
 
 import { parseJson, stringifyJson } from "ovsdb-client-ts";
-import { INPUT_LIMITS, isJsonObject } from "ovsdb-client-ts/internal";
+import { isJsonObject } from "ovsdb-client-ts/internal";
 import { CommandError } from "#commands/shared/index";
 import { JSON_OUTPUT_VERSION } from "#commands/shared/json-output";
+import { INPUT_LIMITS } from "#core/util/input-limits";
 import type { ApprovedPlan } from "#operations/pipeline/index";
 import { nameInputFile, readInputText } from "../files/files.ts";
 

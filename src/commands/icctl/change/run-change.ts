@@ -74,7 +74,7 @@ export async function runOperation<Result extends ChangeResult>(
       signal: reporter.abortSignal,
     });
     const result = await operation(run).finally(() => reporter.end());
-    if (out !== undefined) savePlan(out, command, result);
+    if (out !== undefined) await savePlan(out, command, result);
     await printResult(result, options);
     reportJson(command, result, options);
     return { result, exitStatus: reporter.signalExitStatus ?? getExitStatus(result) };
@@ -109,9 +109,9 @@ function getExitStatus({ status, verification }: ChangeResult): number {
 }
 
 /** @throws ChangeError if the file cannot be written */
-function savePlan(file: string, command: string, result: ChangeResult): void {
+async function savePlan(file: string, command: string, result: ChangeResult): Promise<void> {
   try {
-    writeFileAtomically(file, formatJsonOutput(command, describeResult(result)));
+    await writeFileAtomically(file, formatJsonOutput(command, describeResult(result)));
   } catch (error) {
     throw error instanceof ProblemError ? new ChangeError(error, { ...result, status: "failed" }) : error;
   }

@@ -64,7 +64,7 @@ export async function saveSnapshot(
   if (isStream) {
     if (writeStdio(1, bytes)) writeEscaped(2, `ovn-icctl ${command}: ${summary}`);
   } else {
-    writeFileAtomically(file, bytes);
+    await writeFileAtomically(file, bytes);
     print(`${toPrintable(file)}: ${summary}`);
   }
   return unreachable.length === 0 ? EXIT_STATUS.ok : EXIT_STATUS.unknown;

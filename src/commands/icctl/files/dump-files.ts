@@ -1,7 +1,7 @@
-import { INPUT_LIMITS } from "ovsdb-client-ts/internal";
 import { CommandError, writeEscaped } from "#commands/shared/index";
 import { addClosingNote, markIncomplete } from "#commands/shared/output";
 import { DATABASE_LABELS } from "#core/model/index";
+import { INPUT_LIMITS } from "#core/util/input-limits";
 import { getOrCreate } from "#core/util/maps";
 import { toPrintable } from "#core/util/printable";
 import { isMonitorUrl } from "#core/util/suggested-commands";

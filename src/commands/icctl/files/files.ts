@@ -1,18 +1,11 @@
 // Reads and writes the files specified on the command line. Output files have mode 0600 by default, because
 // they may contain database rows.
 
-import {
-  createReadStream,
-  existsSync,
-  realpathSync,
-  renameSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from "node:fs";
+import { createReadStream, existsSync, realpathSync, statSync, writeFileSync } from "node:fs";
 import { BoundedBuffer, decodeText, readTextFile } from "ovsdb-client-ts/internal";
 import { CommandError } from "#commands/shared/index";
 import { describeErrno } from "#core/util/system-error";
+import { replaceFile } from "./replace-file.ts";
 
 /** The file name that stands for standard input or standard output. */
 export const STANDARD_STREAM = "-";
@@ -88,34 +81,17 @@ export function checkOverwrite(file: string, overwrite: boolean): void {
  * @param prepare called with the path of the new file, before it replaces the old one
  * @throws CommandError
  */
-export function writeFileAtomically(
+export async function writeFileAtomically(
   file: string,
   content: Buffer | string,
-  mode = 0o600,
+  mode?: number,
   prepare?: (path: string) => void,
-): void {
+): Promise<void> {
   try {
     const target = existsSync(file) ? realpathSync(file) : file;
     if (existsSync(target) && !statSync(target).isFile()) writeFileSync(target, content);
-    else replaceFile(target, content, mode, prepare);
+    else await replaceFile(target, content, mode, prepare);
   } catch (error) {
     throw new CommandError(`${file}: could not be written (${describeErrno(error)})`);
-  }
-}
-
-function replaceFile(
-  file: string,
-  content: Buffer | string,
-  mode: number,
-  prepare?: (path: string) => void,
-): void {
-  const temporary = `${file}.${process.pid}.tmp`;
-  try {
-    writeFileSync(temporary, content, { mode, flag: "wx", flush: true });
-    prepare?.(temporary);
-    renameSync(temporary, file);
-  } catch (error) {
-    rmSync(temporary, { force: true });
-    throw error;
   }
 }

@@ -4,12 +4,13 @@
 import type { Stats } from "node:fs";
 import { chmodSync, chownSync, mkdirSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { checkJsonDepth, INPUT_LIMITS, isJsonObject, readTextFile } from "ovsdb-client-ts/internal";
+import { checkJsonDepth, isJsonObject, readTextFile } from "ovsdb-client-ts/internal";
 import type { DoctorReport, Mute } from "#analysis/doctor/index";
 import { applyMutes, DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { CommandError } from "#commands/shared/index";
 import { getDefaultConfigPath } from "#core/connection/config-file";
 import type { Environment } from "#core/util/default-remotes";
+import { INPUT_LIMITS } from "#core/util/input-limits";
 import { describeErrno, getErrno } from "#core/util/system-error";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { writeFileAtomically } from "./files.ts";
@@ -100,7 +101,7 @@ function isMute(value: unknown): value is Mute {
  *
  * @throws CommandError
  */
-export function writeMuteFile(config: string | undefined, mutes: readonly Mute[]): void {
+export async function writeMuteFile(config: string | undefined, mutes: readonly Mute[]): Promise<void> {
   const path = getMuteFilePath(config, process.env);
   try {
     mkdirSync(dirname(path), { recursive: true });
@@ -111,7 +112,7 @@ export function writeMuteFile(config: string | undefined, mutes: readonly Mute[]
   const like = statSync(config ?? getDefaultConfigPath(process.env), { throwIfNoEntry: false });
   const kept = (statSync(path, { throwIfNoEntry: false })?.mode ?? OWNER_ACCESS) & ALL_ACCESS;
   const mode = kept | ((like?.mode ?? READ_ACCESS) & READ_ACCESS);
-  writeFileAtomically(path, `${JSON.stringify(mutes, null, 2)}\n`, mode, (temporary) => {
+  await writeFileAtomically(path, `${JSON.stringify(mutes, null, 2)}\n`, mode, (temporary) => {
     // The umask must not lock a reader out.
     chmodSync(temporary, mode);
     if (like !== undefined) copyOwner(temporary, like);

@@ -6,22 +6,12 @@
  */
 
 import { randomBytes } from "node:crypto";
-import {
-  closeSync,
-  constants,
-  existsSync,
-  fstatSync,
-  linkSync,
-  mkdirSync,
-  openSync,
-  readlinkSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from "node:fs";
+import { existsSync, linkSync, mkdirSync, readlinkSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { INPUT_LIMITS, readTextFile } from "ovsdb-client-ts/internal";
+import { makeTemporaryPath } from "#commands/icctl/files/replace-file";
 import { CommandError } from "#commands/shared/index";
+import { INPUT_LIMITS } from "#core/util/input-limits";
+import { readRegularFile } from "#core/util/regular-file";
 import { describeErrno, getErrno } from "#core/util/system-error";
 import { identifyProcess } from "#sandbox/process-identity";
 import { getStateDirectory, SERVICE_DIRECTORY } from "./state-directory.ts";
@@ -47,7 +37,7 @@ export function loadGeneratedToken(): GeneratedToken {
   try {
     file = join(getStateDirectory(), TOKEN_FILE_NAME);
     if (!existsSync(file)) createTokenFile(file);
-    const { text, stats } = readRegularFile(file);
+    const { text, stats } = readSmallFile(file);
     if (stats.uid !== process.geteuid?.() || (stats.mode & GROUP_OR_OTHER_ACCESS) !== 0)
       throw new Error("another user has access to it");
     const token = parseToken(text);
@@ -85,8 +75,8 @@ export function findGeneratedToken({ protocol, hostname, port }: URL): string | 
   for (const getDirectory of [getStateDirectory, () => SERVICE_DIRECTORY]) {
     try {
       const directory = getDirectory();
-      const record = readRegularFile(getRecordPath(directory, `${hostname}:${port || 80}`));
-      const token = readRegularFile(join(directory, TOKEN_FILE_NAME));
+      const record = readSmallFile(getRecordPath(directory, `${hostname}:${port || 80}`));
+      const token = readSmallFile(join(directory, TOKEN_FILE_NAME));
       const owner = token.stats.uid;
       if (record.stats.uid === owner && isRunning(record.text, owner)) return parseToken(token.text);
     } catch {
@@ -120,13 +110,13 @@ function isRunning(record: string, owner: number): boolean {
 function describeProcess(pid: number, root = "/"): string {
   const identity = identifyProcess(pid);
   if (identity === undefined) throw new Error(`process ${pid} is not in /proc`);
-  const bootId = readRegularFile(join(root, "proc/sys/kernel/random/boot_id")).text.trim();
+  const bootId = readSmallFile(join(root, "proc/sys/kernel/random/boot_id")).text.trim();
   return `${pid} ${identity.startTime} ${bootId} ${readlinkSync("/proc/self/ns/net")}\n`;
 }
 
 function createTokenFile(file: string): void {
   mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
-  const temporary = `${file}.${randomBytes(8).toString("hex")}.tmp`;
+  const temporary = makeTemporaryPath(file);
   try {
     const token = randomBytes(TOKEN_BYTES).toString("hex");
     writeFileSync(temporary, `${token}\n`, { mode: 0o600, flag: "wx", flush: true });
@@ -139,14 +129,7 @@ function createTokenFile(file: string): void {
   }
 }
 
-/** Root also reads the directory of the service's user, so this function neither follows a link nor blocks on a FIFO. */
-function readRegularFile(file: string) {
-  const descriptor = openSync(file, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
-  try {
-    const stats = fstatSync(descriptor);
-    if (!stats.isFile()) throw new Error("it is not a regular file");
-    return { text: readTextFile(descriptor, INPUT_LIMITS.token), stats };
-  } finally {
-    closeSync(descriptor);
-  }
+/** Root also reads the directory of the service's user, so it must not follow a link there. */
+function readSmallFile(file: string) {
+  return readRegularFile(file, INPUT_LIMITS.token);
 }

@@ -1,15 +1,14 @@
 /** Reads and atomically replaces a file of the state directory. A failure is logged, and never stops the monitor. */
-import { randomBytes } from "node:crypto";
 import { constants } from "node:fs";
-import { access, mkdir, open, readdir, rename, rm, stat, writeFile } from "node:fs/promises";
-import { basename, dirname, join } from "node:path";
+import { access, mkdir, readdir, rm, stat } from "node:fs/promises";
+import { join } from "node:path";
+import { removeTemporaryFiles, replaceFile } from "#commands/icctl/files/replace-file";
+import { readRegularFile } from "#core/util/regular-file";
 import { describeErrno, getErrno } from "#core/util/system-error";
 import { getStateDirectory } from "./state-directory.ts";
 
 /** The minimum pause after a failed write. */
 const RETRY_DELAY_MS = 10_000;
-/** Follows the file's name in the name of a temporary file. */
-const TEMPORARY_SUFFIX = /^\.[0-9a-f]{16}\.tmp$/;
 
 /** The text of a state file. */
 export interface EncodedState {
@@ -78,7 +77,7 @@ export class StateFile<T> {
     const file = this.#describeFile(identity);
     let content: T | null = null;
     try {
-      content = await this.#decode(await readOwnFile(this.#getPath(identity), maxBytes));
+      content = await this.#decode(readOwnFile(this.#getPath(identity), maxBytes));
       this.#log(`loaded the ${subject} from ${file}`);
     } catch (error) {
       if (!isMissing(error))
@@ -230,35 +229,9 @@ async function prepareDirectory(): Promise<void> {
   await access(directory, constants.W_OK);
 }
 
-/** Neither follows a link nor blocks on a FIFO. The owner matters, because the suggested fixes come from the file. */
-async function readOwnFile(file: string, maxBytes: number): Promise<string> {
-  const handle = await open(file, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
-  try {
-    const stats = await handle.stat();
-    if (!stats.isFile()) throw new Error("it is not a regular file");
-    if (stats.uid !== process.geteuid?.()) throw new Error("it belongs to another user");
-    if (stats.size > maxBytes) throw new Error(`it is larger than ${maxBytes} bytes`);
-    return await handle.readFile("utf8");
-  } finally {
-    await handle.close();
-  }
-}
-
-async function replaceFile(file: string, text: string): Promise<void> {
-  // Containers that share the directory can have the same address and the same pid.
-  const temporary = `${file}.${randomBytes(8).toString("hex")}.tmp`;
-  try {
-    await writeFile(temporary, text, { mode: 0o600, flag: "wx", flush: true });
-    await rename(temporary, file);
-  } finally {
-    await rm(temporary, { force: true });
-  }
-}
-
-/** Removes the remains of the writes during which a process was killed. */
-async function removeTemporaryFiles(file: string): Promise<void> {
-  const [directory, own] = [dirname(file), basename(file)];
-  for (const name of await readdir(directory))
-    if (name.startsWith(own) && TEMPORARY_SUFFIX.test(name.slice(own.length)))
-      await rm(join(directory, name), { force: true });
+/** The owner matters, because the suggested fixes come from the file. */
+function readOwnFile(file: string, maxBytes: number): string {
+  const { text, stats } = readRegularFile(file, maxBytes);
+  if (stats.uid !== process.geteuid?.()) throw new Error("it belongs to another user");
+  return text;
 }

@@ -1,5 +1,6 @@
 /** Reads the token of a monitor's web UI and API from a file. */
-import { INPUT_LIMITS, readTextFile } from "ovsdb-client-ts/internal";
+import { readTextFile } from "ovsdb-client-ts/internal";
+import { INPUT_LIMITS } from "#core/util/input-limits";
 import { describeErrno } from "#core/util/system-error";
 import { DaemonError } from "#daemon/daemon-error";
 

@@ -1,12 +1,13 @@
 // Reads the databases of this host's controller from the file that ovn-ctl(8) appends to its command line.
 
 import type { TlsOptions } from "ovsdb-client-ts";
-import { INPUT_LIMITS, readTextFile } from "ovsdb-client-ts/internal";
+import { readTextFile } from "ovsdb-client-ts/internal";
 import type { DatabaseEndpoint } from "#core/connection/endpoints";
 import { requireValidRemotes } from "#core/connection/remotes";
 import { resolveTlsPaths, setTlsSetting } from "#core/connection/tls-settings";
 import type { DatabaseName, Environment } from "#core/util/default-remotes";
 import { getRunDirectory, getSysconfDirectory, resolveRemotePaths } from "#core/util/default-remotes";
+import { INPUT_LIMITS } from "#core/util/input-limits";
 import { ProblemError } from "#core/util/problem";
 import { describeErrno, getErrno } from "#core/util/system-error";
 import { CommandError, readOptions, TLS_OPTIONS } from "../index.ts";

@@ -18,7 +18,7 @@ test.each([
   ["640", "664", "664"],
 ])(
   "with a config file of mode %s and a list of mode %s, a write gives %s",
-  (configMode, listMode, expected) => {
+  async (configMode, listMode, expected) => {
     const directory = createTempDirectory();
     const [config, list] = [join(directory, "config.toml"), join(directory, "mutes.json")];
     for (const [path, mode] of [
@@ -31,7 +31,7 @@ test.each([
     }
     const umask = process.umask(0o077);
     onTestFinished(() => void process.umask(umask));
-    writeMuteFile(config, MUTES);
+    await writeMuteFile(config, MUTES);
     expect((statSync(list).mode & 0o777).toString(8)).toBe(expected);
     expect(readMutes(list)).toEqual(MUTES);
   },

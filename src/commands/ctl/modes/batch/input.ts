@@ -3,8 +3,9 @@
  * before it sends the next line.
  */
 import { createReadStream } from "node:fs";
-import { BoundedBuffer, decodeText, INPUT_LIMITS, InputError } from "ovsdb-client-ts/internal";
+import { BoundedBuffer, decodeText, InputError } from "ovsdb-client-ts/internal";
 import { CommandError } from "#commands/shared/index";
+import { INPUT_LIMITS } from "#core/util/input-limits";
 import { describeErrno } from "#core/util/system-error";
 
 /** An input line without its LF, and its 1-based line number. */

@@ -1,8 +1,8 @@
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { INPUT_LIMITS } from "ovsdb-client-ts/internal";
 import { createReadError, nameInputFile, readInputText, STANDARD_STREAM } from "#commands/icctl/files/files";
 import { CommandError } from "#commands/shared/index";
+import { INPUT_LIMITS } from "#core/util/input-limits";
 import { getManifestName } from "#operations/manifest/manifest";
 import { parseManifest } from "#operations/manifest/parse-manifest";
 import { parseYamlDocuments } from "./yaml-documents.ts";

@@ -1,6 +1,5 @@
 /** Parses the YAML or JSON documents of a manifest file. */
 
-import { INPUT_LIMITS } from "ovsdb-client-ts/internal";
 import type { Document, ErrorCode, Node, Pair, YAMLMap } from "yaml";
 import {
   isAlias,
@@ -15,6 +14,7 @@ import {
   visit,
 } from "yaml";
 import { CommandError } from "#commands/shared/index";
+import { INPUT_LIMITS } from "#core/util/input-limits";
 import { MAP_COLUMNS } from "#operations/manifest/manifest";
 
 /** A document as plain data. */

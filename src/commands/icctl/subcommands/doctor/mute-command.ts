@@ -49,7 +49,7 @@ export function muteCommands(): readonly Command[] {
       runSubcommand("doctor mute", () => muteFinding(target, mute.optsWithGlobals<MuteOptions>())),
     ),
     unmute.action((target: MuteTarget) =>
-      runSubcommand("doctor unmute", async () => unmuteFinding(target, unmute.optsWithGlobals())),
+      runSubcommand("doctor unmute", () => unmuteFinding(target, unmute.optsWithGlobals())),
     ),
   ];
 }
@@ -69,13 +69,16 @@ async function muteFinding({ check, row }: MuteTarget, options: MuteOptions): Pr
   if (ids.length === 0)
     throw new CommandError(`nothing to mute: no current finding matches ${formatMuteTarget({ check, row })}`);
   const until = options.for === undefined ? null : new Date(Date.now() + options.for).toISOString();
-  writeMuteFile(options.config, [...others, { code: check.code, row, until, ids }]);
+  await writeMuteFile(options.config, [...others, { code: check.code, row, until, ids }]);
   const end = until === null ? "" : ` until ${until}`;
   writeEscaped(1, `${check.code} ${check.name}: ${formatCountedNoun(ids.length, "finding")} muted${end}\n`);
   return EXIT_STATUS.ok;
 }
 
-function unmuteFinding({ check, row }: MuteTarget, { config }: Pick<DeploymentOptions, "config">): number {
+async function unmuteFinding(
+  { check, row }: MuteTarget,
+  { config }: Pick<DeploymentOptions, "config">,
+): Promise<number> {
   // Fail if the config path is misspelled. Otherwise the mute file in another directory could be used.
   loadConfig(config, process.env);
   const file = getMuteFilePath(config, process.env);
@@ -83,7 +86,7 @@ function unmuteFinding({ check, row }: MuteTarget, { config }: Pick<DeploymentOp
   const left = mutes.filter((mute) => mute.code !== check.code || mute.row !== row);
   if (left.length === mutes.length)
     throw new CommandError(`no matching mute for ${formatMuteTarget({ check, row })} in ${file}`);
-  writeMuteFile(config, left);
+  await writeMuteFile(config, left);
   writeEscaped(1, `Removed the mute for ${formatMuteTarget({ check, row })}.\n`);
   return EXIT_STATUS.ok;
 }

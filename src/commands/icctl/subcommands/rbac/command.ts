@@ -1,7 +1,6 @@
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { Command, InvalidArgumentError } from "commander";
-import { INPUT_LIMITS } from "ovsdb-client-ts/internal";
 import type { QueryOptions, WriteOptions } from "#commands/icctl/change/options";
 import { addConfirmOptions, addQueryOptions } from "#commands/icctl/change/options";
 import { readInputFile, readInputText, writeFileAtomically } from "#commands/icctl/files/files";
@@ -9,6 +8,7 @@ import { getConnections } from "#commands/shared/databases/connections";
 import { selectDeployment } from "#commands/shared/databases/endpoints";
 import { writeEscaped } from "#commands/shared/index";
 import { EXIT_STATUS, print, printJson, runSubcommand } from "#commands/shared/output";
+import { INPUT_LIMITS } from "#core/util/input-limits";
 import type { RbacConnection } from "#operations/rbac/database";
 import { disableRbac } from "#operations/rbac/disable";
 import type { SchemaStore } from "#operations/rbac/enable";

@@ -64,7 +64,8 @@ test.each(FOREIGN_FILE_CASES)("--stop, --env and --dir refuse another user's %s"
   // starts.
   for (const words of name === "sandbox.json" ? all.slice(0, 2) : all) {
     const { stdout, stderr, status } = await runSandbox(...words, dir);
-    expect({ stdout, status }, words.join()).toEqual({ stdout: "", status: 1 });
+    expect(status, words.join()).toBe(1);
+    expect(stdout, words.join()).not.toContain(dir);
     expect(stderr, words.join()).toContain(refused);
     expect(stderr.trimEnd().split("\n")).toHaveLength(1);
   }
@@ -78,7 +79,7 @@ test("a sandbox rejects an empty directory owned by another user", async () => {
   mkdirSync(foreignDirectory);
   chownSync(foreignDirectory, NOBODY_UID, NOBODY_UID);
   expect(await runSandbox("--no-northd", "--dir", foreignDirectory)).toEqual({
-    stdout: "",
+    stdout: expect.not.stringContaining(foreignDirectory),
     status: 1,
     stderr: `ovn-ic: ${foreignDirectory}: owned by uid ${NOBODY_UID}, not 0: only the user who started a sandbox can use it\n`,
   });

@@ -14,13 +14,13 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { writeFileAtomically } from "#commands/icctl/files/files";
 
-test("writing follows symbolic links, preserves FIFOs, and leaves no file behind on failure", () => {
+test("writing follows symbolic links, preserves FIFOs, and leaves no file behind on failure", async () => {
   const directory = mkdtempSync(join(tmpdir(), "ovn-ic-write-"));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const at = (name: string) => join(directory, name);
   writeFileSync(at("file"), "old");
   symlinkSync("file", at("link"));
-  writeFileAtomically(at("link"), "new");
+  await writeFileAtomically(at("link"), "new");
   expect(readFileSync(at("file"), "utf8")).toBe("new");
   expect(lstatSync(at("link")).isSymbolicLink()).toBe(true);
   // Use a FIFO in place of /dev/null, because a failing test that runs as root could replace the real
@@ -28,10 +28,10 @@ test("writing follows symbolic links, preserves FIFOs, and leaves no file behind
   execFileSync("mkfifo", [at("pipe")]);
   const reader = spawn("cat", [at("pipe")], { stdio: "ignore" });
   onTestFinished(() => void reader.kill());
-  writeFileAtomically(at("pipe"), "through");
+  await writeFileAtomically(at("pipe"), "through");
   expect(lstatSync(at("pipe")).isFIFO()).toBe(true);
   mkdirSync(at("directory"));
-  expect(() => writeFileAtomically(at("directory"), "no")).toThrow("could not be written");
-  expect(() => writeFileAtomically("", "no")).toThrow("could not be written");
+  await expect(writeFileAtomically(at("directory"), "no")).rejects.toThrow("could not be written");
+  await expect(writeFileAtomically("", "no")).rejects.toThrow("could not be written");
   expect(readdirSync(directory).sort()).toEqual(["directory", "file", "link", "pipe"]);
 });
