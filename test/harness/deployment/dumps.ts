@@ -1,5 +1,5 @@
 /** Converts in-memory fixtures to database dumps. */
-import type { JsonObject, OvsSchema } from "ovsdb-client-ts";
+import type { AnyRow, DatabaseSchema, JsonObject, OvsSchema, TableSchema } from "ovsdb-client-ts";
 import { parseJson } from "ovsdb-client-ts";
 import { encodeDatum } from "#client/src/wire/datum";
 import type { DatabaseDump } from "#deployment/state/database-dump";
@@ -17,14 +17,6 @@ export function toDeploymentState({
 
 /** Returns the dump that a server would produce if it contained the fixture's rows. */
 export function toDatabaseDump<S extends OvsSchema>(database: FixtureDatabase<S>): DatabaseDump {
-  const tables = [...database.serverSchema.tables.values()].map((table) => {
-    const columns = [...table.columns.values()];
-    const rows = [...database.store(table.name)].map((row): JsonObject => {
-      const cells = columns.map((column) => [column.name, encodeDatum(row[column.name] ?? null, column)]);
-      return { _uuid: ["uuid", row._uuid], ...Object.fromEntries(cells) };
-    });
-    return [table.name, rows];
-  });
   return {
     database: database.name,
     remote: "",
@@ -32,6 +24,29 @@ export function toDatabaseDump<S extends OvsSchema>(database: FixtureDatabase<S>
     // The JSON round trip drops values that JSON cannot represent.
     schema: parseJson(JSON.stringify(database.serverSchemaJson)) as JsonObject,
     server: null,
-    tables: Object.fromEntries(tables),
+    tables: encodeTables(database.serverSchema, (name) => database.store(name)),
   };
+}
+
+/** Encodes the columns of a row in wire format. */
+export function encodeColumns(row: AnyRow, { columns }: TableSchema): JsonObject {
+  return Object.fromEntries(
+    Array.from(columns.values(), (column) => [column.name, encodeDatum(row[column.name] ?? null, column)]),
+  );
+}
+
+/** Encodes all tables of a schema for a dump. */
+export function encodeTables(
+  schema: DatabaseSchema | null,
+  getRows: (table: string) => Iterable<AnyRow>,
+): DatabaseDump["tables"] {
+  return Object.fromEntries(
+    Array.from(schema?.tables.values() ?? [], (table) => [
+      table.name,
+      Array.from(getRows(table.name), (row) => ({
+        _uuid: ["uuid", row._uuid],
+        ...encodeColumns(row, table),
+      })),
+    ]),
+  );
 }

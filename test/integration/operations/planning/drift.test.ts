@@ -1,103 +1,39 @@
+// These scenarios take several plans. The other cases are in test/unit/operations/planning.
 import { expect, test } from "vitest";
-import { formatReservationKey } from "#core/model/index";
-import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import type { Assertion } from "#core/model/transit/assertions";
 import { attachRouter } from "#operations/attach/attach-router";
 import { detachRouter } from "#operations/attach/detach-router";
-import type { ApplyManifestOptions } from "#operations/manifest/apply-manifest";
 import type { Manifest } from "#operations/manifest/index";
 import { applyManifest, exportManifest } from "#operations/manifest/index";
-import type { AttachmentManifest, KeyValues, ZoneManifest } from "#operations/manifest/manifest";
-import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
+import type { AttachmentManifest, ZoneManifest } from "#operations/manifest/manifest";
+import { forgetRoutes, setRouterPort, setSwitchPort } from "#test/harness/analysis/fixture-mutations";
 import {
-  addIc,
-  addSwitchPorts,
-  combine,
-  forgetRoutes,
-  setRouterPort,
-  setSwitchPort,
-} from "#test/harness/analysis/fixture-mutations";
-import { addChassis, addTransitRouterPort } from "#test/unit/deployment/gateway-mutations";
-import type { PlannedDeployment } from "./planned-deployment.ts";
-import { addRouter, addTransitSwitch, deleteRouter, usePlannedDeployments } from "./planned-deployment.ts";
+  addNetworks,
+  asserting,
+  attach,
+  BLUE,
+  BLUE_MANIFEST,
+  createTenant,
+  DIRECTORY,
+  editAz1,
+  FILTER,
+  listDrift,
+  MISSING,
+  NEW_TENANT,
+  ONLY_AZ1,
+  OWNED,
+  ownedBy,
+  prune,
+  REACH,
+  SHARED,
+  store,
+  UNLISTED,
+  VIOLATED,
+  withPort,
+} from "#test/unit/operations/planning/drift-fixtures";
+import { addRouter, deleteRouter, usePlannedDeployments } from "./planned-deployment.ts";
 
 const createDeployment = usePlannedDeployments();
-
-const ownedBy = (name: string) => ({ external_ids: { "ovn-ic-apply": name } });
-const ownSwitch =
-  (columns = {}): FixtureMutation =>
-  (fixture) =>
-    fixture.set("ic.nb", "Transit_Switch", "ts1", { ...ownedBy("red"), ...columns });
-/** The manifest owns ts1 and the port of az1. The port of az2 has no owner. */
-const OWNED = combine(ownSwitch(), setSwitchPort(1, "ts1-az1", ownedBy("red")));
-
-const attach = (router: string, port: AttachmentManifest | null = null) => ({
-  routers: { [router]: { transit_switches: { ts1: port } } },
-});
-const ONLY_AZ1: Manifest = {
-  version: 1,
-  name: "red",
-  transit_switches: { ts1: null },
-  zones: { az1: attach("lr1") },
-};
-const withPort = (port: AttachmentManifest | null): Manifest => ({
-  ...ONLY_AZ1,
-  zones: { az1: attach("lr1", port), az2: attach("lr2") },
-});
-const BOTH = withPort(null);
-
-async function listDrift(
-  deployment: PlannedDeployment,
-  manifest: Manifest | Manifest[],
-  more: ApplyManifestOptions = {},
-) {
-  const { result, plan } = await deployment.run((session, options) =>
-    applyManifest(session, manifest, { ...options, ...more }),
-  );
-  expect(plan.warnings.map(({ text }) => text)).toEqual(
-    expect.arrayContaining(result.drift.map(({ text }) => text)),
-  );
-  return result.drift.map(
-    ({ kind, zone, port, router, manifest: name }) => `${kind} ${zone} ${port || router || name}`,
-  );
-}
-
-const UNLISTED = ["unlisted-port az2 ts1-az2"];
-const NEUTRON = { external_ids: { "neutron:router_name": "r" } };
-const BLUE = setSwitchPort(2, "ts1-az2", ownedBy("blue"));
-const DIRECTORY = { reportOtherOwners: true };
-const BLUE_MANIFEST: Manifest = { version: 1, name: "blue", zones: { az2: attach("lr2") } };
-
-test.each<[string, FixtureMutation[], Manifest | Manifest[], ApplyManifestOptions, string[]]>([
-  ["no manifest lists", [], ONLY_AZ1, {}, UNLISTED],
-  ["the manifest lists", [], BOTH, {}, []],
-  ["another manifest of the change lists", [], [ONLY_AZ1, BLUE_MANIFEST], DIRECTORY, []],
-  ["the manifest shares", [], { ...ONLY_AZ1, transit_switches: { ts1: { shared: true } } }, {}, []],
-  ["is outside the selected zones", [], ONLY_AZ1, { zones: ["az1"] }, []],
-  ["is obsolete", [setSwitchPort(2, "ts1-az2", ownedBy("red"))], ONLY_AZ1, DIRECTORY, []],
-  ["a platform has marked", [setSwitchPort(2, "ts1-az2", NEUTRON)], ONLY_AZ1, {}, []],
-  ["a platform has marked on the router", [setRouterPort(2, "lr2-ts1", NEUTRON)], ONLY_AZ1, {}, []],
-  ["belongs to a manifest without a file", [BLUE], ONLY_AZ1, DIRECTORY, ["missing-manifest null blue"]],
-  ["belongs to a manifest that was not passed", [BLUE], ONLY_AZ1, {}, []],
-  ["belongs to an ignored manifest", [BLUE], { ...ONLY_AZ1, ignore_owners: ["bl*"] }, DIRECTORY, []],
-  ["is on the switch of another manifest", [ownSwitch(ownedBy("blue"))], ONLY_AZ1, {}, []],
-  ["has no router", [addSwitchPorts(1, "ts1", { name: "vm" })], BOTH, {}, ["unlisted-port az1 vm"]],
-  [
-    "is withdrawn",
-    [addSwitchPorts(1, "ts1", { name: "old", enabled: false, external_ids: { "interconn-withdrawn": "x" } })],
-    BOTH,
-    {},
-    [],
-  ],
-])("a port that %s has the listed drift", async (_, mutations, manifest, options, drift) => {
-  expect(await listDrift(await createDeployment(OWNED, ...mutations), manifest, options)).toEqual(drift);
-});
-
-test("a switch without an owner has drift only once it is adopted", async () => {
-  const deployment = await createDeployment();
-  expect(await listDrift(deployment, ONLY_AZ1)).toEqual([]);
-  expect(await listDrift(deployment, ONLY_AZ1, { adopt: true })).toEqual(UNLISTED);
-});
 
 test("the port of a peer is no drift, but that of an unreadable zone is", async () => {
   const deployment = await createDeployment(OWNED);
@@ -105,35 +41,6 @@ test("the port of a peer is no drift, but that of an unreadable zone is", async 
   expect(await listDrift(deployment.reset(OWNED), ONLY_AZ1)).toEqual(UNLISTED);
   deployment.configuredZones = ["az1"];
   expect(await listDrift(deployment.reset(OWNED), ONLY_AZ1)).toEqual([]);
-});
-
-test("a port that IC-NB declares is reported once, unless it is listed or belongs to a peer", async () => {
-  const columns = { chassis: "gw2", addresses: ["0a:00:00:00:00:09 169.254.100.9"] };
-  const deployment = await createDeployment(
-    OWNED,
-    addIc("ic.nb", "Transit_Switch_Port", { name: "vm", ...columns }),
-    ownSwitch({ ports: ["vm"] }),
-  );
-  expect(await listDrift(deployment, BOTH)).toEqual(["unlisted-port null vm"]);
-  const listed = { ...BOTH, transit_switches: { ts1: { ports: { vm: columns } } } };
-  expect(await listDrift(deployment, listed)).toEqual([]);
-  deployment.unreachable = ["az2.nb"];
-  expect(await listDrift(deployment, ONLY_AZ1)).toEqual(["unlisted-port null vm", ...UNLISTED]);
-  deployment.configuredZones = ["az1"];
-  expect(await listDrift(deployment, ONLY_AZ1)).toEqual([]);
-});
-
-test("an unlisted port of a transit router is drift, unless the router is shared", async () => {
-  const deployment = await createDeployment(addTransitRouterPort, (fixture) =>
-    fixture.set("ic.nb", "Transit_Router", "tr1", ownedBy("red")),
-  );
-  const describeRouter = (shared: boolean): Manifest => ({
-    version: 1,
-    name: "red",
-    transit_routers: { tr1: { shared } },
-  });
-  expect(await listDrift(deployment, describeRouter(false))).toEqual(["unlisted-port null tr1-a"]);
-  expect(await listDrift(deployment, describeRouter(true))).toEqual([]);
 });
 
 test.each(["red", "web"])("the suggested command detaches %s from a transit router", async (router) => {
@@ -154,153 +61,21 @@ test.each(["red", "web"])("the suggested command detaches %s from a transit rout
   );
   expect(await listDrift(deployment, manifest)).toEqual([]);
 });
-
-const FILTER = { "ic-route-filter-learn": "10.0.2.0/24" };
-const SET_FILTER = setRouterPort(1, "lr1-ts1", { options: { ...FILTER, gateway_mtu: "1400" } });
-
-test.each<[string, FixtureMutation, AttachmentManifest | null, string[]]>([
-  ["an unlisted filter", SET_FILTER, null, ["unlisted-option az1 lr1-ts1"]],
-  ["a listed filter", SET_FILTER, { options: FILTER }, []],
-  ["a filter that the manifest removes", SET_FILTER, { options: { "ic-route-filter-learn": null } }, []],
-  [
-    "a filter that the manifest no longer lists",
-    setRouterPort(1, "lr1-ts1", {
-      options: FILTER,
-      external_ids: { "ovn-ic-apply:options:ic-route-filter-learn": "red" },
-    }),
-    null,
-    [],
-  ],
-  ["a filter on a port without an owner", setRouterPort(2, "lr2-ts1", { options: FILTER }), null, []],
-  [
-    "a disabled router port",
-    setRouterPort(1, "lr1-ts1", { enabled: false }),
-    null,
-    ["disabled-port az1 lr1-ts1"],
-  ],
-  [
-    "a disabled switch port",
-    setSwitchPort(1, "ts1-az1", { enabled: false }),
-    null,
-    ["disabled-port az1 ts1-az1"],
-  ],
-  ["an enabled port", setRouterPort(1, "lr1-ts1", { enabled: true }), null, []],
-  ["a disabled port without an owner", setRouterPort(2, "lr2-ts1", { enabled: false }), null, []],
-])("%s has the listed drift, which remains after the change", async (_, mutation, port, drift) => {
-  const deployment = await createDeployment(OWNED, mutation);
-  expect(await listDrift(deployment, withPort(port))).toEqual(drift);
-  expect(await listDrift(deployment, withPort(port))).toEqual(drift);
-});
-
-const NEW_TENANT = (port: AttachmentManifest | null = null): Manifest => ({
-  version: 1,
-  name: "new",
-  transit_switches: { ts2: null },
-  zones: { az1: { routers: { red: { transit_switches: { ts2: port } } } } },
-});
 const LOST = ["lost-gateway az1 lrp-red-ts2"];
-const AWKWARD_NAME = "gw,1:7";
-
-function removeGateways(...names: string[]): DatabaseEdit<"nb"> {
-  return {
-    database: "nb",
-    zone: "az1",
-    fill: (txn) => {
-      const removed = [...txn.rows("Gateway_Chassis")].filter((row) => names.includes(row.chassis_name));
-      for (const { _uuid } of txn.find("Logical_Router_Port", "name", "lrp-red-ts2"))
-        txn.mutate(
-          "Logical_Router_Port",
-          _uuid,
-          "gateway_chassis",
-          "delete",
-          removed.map((row) => row._uuid),
-        );
-    },
-  };
-}
-
-async function createTenant(port: AttachmentManifest | null = null) {
-  const deployment = await createDeployment(addRouter("az1", "red"), addChassis(AWKWARD_NAME, "registered"));
-  expect(await listDrift(deployment, NEW_TENANT(port))).toEqual([]);
-  expect(await listDrift(deployment, NEW_TENANT(port))).toEqual([]);
-  await deployment.edit(removeGateways(AWKWARD_NAME));
-  return deployment;
-}
-
-test("a lost gateway is drift until the port has it again, and its repair keeps the active gateway first", async () => {
-  const deployment = await createTenant();
-  const { result } = await deployment.run((session, options) =>
-    applyManifest(session, NEW_TENANT(), options),
-  );
-  expect(result).toMatchObject({ status: "unchanged", drift: [{ kind: "lost-gateway", manifest: "new" }] });
-  const repair = "attach az1/red ts2 --router-port lrp-red-ts2 --gateway gw1:20 --gateway".split(" ");
-  expect(result.drift[0]?.hints?.[0]).toMatchObject({ argv: ["ovn-icctl", ...repair, `${AWKWARD_NAME}:19`] });
-  const gateways = ["gw1", AWKWARD_NAME].map((chassis, i) => ({ chassis, priority: 20 - i }));
-  await deployment.run((session, options) =>
-    attachRouter(session, { zone: "az1", router: "red", transit: "ts2", gateways }, options),
-  );
-  expect(await listDrift(deployment, NEW_TENANT())).toEqual([]);
-});
 
 test("listing the gateways replaces the recorded choice", async () => {
-  const deployment = await createTenant();
+  const deployment = await createTenant(createDeployment);
   expect(await listDrift(deployment, NEW_TENANT())).toEqual(LOST);
   expect(await listDrift(deployment, NEW_TENANT({ gateway_chassis: { gw1: 20 } }))).toEqual([]);
   expect(await listDrift(deployment, NEW_TENANT())).toEqual([]);
 });
 
 test("an HA chassis group without the lost gateway replaces the recorded choice too", async () => {
-  const deployment = await createTenant();
+  const deployment = await createTenant(createDeployment);
   const { zones, ...rest } = NEW_TENANT({ ha_chassis_group: "group" });
   const az1 = { ...zones?.["az1"], ha_chassis_groups: { group: { gw1: 20 } } };
   expect(await listDrift(deployment, { ...rest, zones: { az1 } })).toEqual([]);
   expect(await listDrift(deployment, NEW_TENANT())).toEqual([]);
-});
-
-test("gateways that the manifest has listed are not recorded as a choice", async () => {
-  const deployment = await createTenant({ gateway_chassis: { gw1: 20, [AWKWARD_NAME]: 10 } });
-  expect(await listDrift(deployment, NEW_TENANT())).toEqual([]);
-});
-
-test("a chassis that is no longer a gateway is not missed", async () => {
-  const deployment = await createTenant();
-  const demote: DatabaseEdit<"sb"> = {
-    database: "sb",
-    zone: "az1",
-    fill: (txn) => {
-      for (const { _uuid } of txn.find("Chassis", "name", AWKWARD_NAME))
-        txn.removeKey("Chassis", _uuid, "other_config", "is-interconn");
-    },
-  };
-  await deployment.edit(demote);
-  expect(await listDrift(deployment, NEW_TENANT())).toEqual([]);
-});
-
-test("a port without any gateway gets a new choice instead of drift", async () => {
-  const deployment = await createTenant();
-  await deployment.edit(removeGateways("gw1"));
-  expect(await listDrift(deployment, NEW_TENANT())).toEqual([]);
-  expect(deployment.getAttachment("az1", "red", "ts2")).toMatchObject({
-    gateway_chassis: { gw1: expect.any(Number), [AWKWARD_NAME]: expect.any(Number) },
-  });
-});
-
-test.each([
-  [
-    "ic-route-filter-learn",
-    ["ovn-icctl", "attach", "az1/lr1", "ts1", "--router-port", "lr1-ts1", "--learn=all"],
-  ],
-  [
-    "ic-route-deny-adv",
-    ["ovn-nbctl", "remove", "Logical_Router_Port", "lr1-ts1", "options", "ic-route-deny-adv"],
-  ],
-])("the removal of %s is the second suggestion", async (key, argv) => {
-  const deployment = await createDeployment(
-    OWNED,
-    setRouterPort(1, "lr1-ts1", { options: { [key]: "10.9.0.0/16" } }),
-  );
-  const { result } = await deployment.run((session, options) => applyManifest(session, BOTH, options));
-  expect(result.drift).toMatchObject([{ hints: [expect.any(String), { argv }] }]);
 });
 
 test("a port that is transferred to another manifest keeps its filter when the first one is pruned", async () => {
@@ -310,37 +85,6 @@ test("a port that is transferred to another manifest keeps its filter when the f
   await listDrift(deployment, { version: 1, name: "old" }, { prune: true });
   expect(deployment.getAttachment("az1", "lr1", "ts1")).toMatchObject({ options: FILTER });
 });
-
-const SHARED = { transit_switches: { ts1: { shared: true } } };
-/** Lists the router of az2 without its port. */
-const listRouter = (options: KeyValues = {}): Manifest => ({
-  ...ONLY_AZ1,
-  ...SHARED,
-  zones: { az1: attach("lr1"), az2: { routers: { lr2: { options } } } },
-});
-
-test.each<[string, FixtureMutation[], Manifest | Manifest[], ApplyManifestOptions, string[]]>([
-  ["is on a hub", [], listRouter(), DIRECTORY, UNLISTED],
-  [
-    "is also on a private switch",
-    [],
-    { ...listRouter(), transit_switches: { ts1: null } },
-    DIRECTORY,
-    UNLISTED,
-  ],
-  ["a manifest that was not passed can list", [], listRouter(), {}, []],
-  ["another manifest lists", [], [listRouter(), BLUE_MANIFEST], DIRECTORY, []],
-  ["is outside the selected zones", [], listRouter(), { ...DIRECTORY, zones: ["az1"] }, []],
-  ["a platform has marked", [setRouterPort(2, "lr2-ts1", NEUTRON)], listRouter(), DIRECTORY, []],
-  ["is on the switch of a platform", [ownSwitch(NEUTRON)], listRouter(), DIRECTORY, []],
-  ["belongs to an ignored manifest", [BLUE], { ...listRouter(), ignore_owners: ["blue"] }, DIRECTORY, []],
-  ["belongs to a manifest without a file", [BLUE], listRouter(), DIRECTORY, ["missing-manifest null blue"]],
-])(
-  "a listed router with a port that %s has the listed drift",
-  async (_, mutations, manifest, options, drift) => {
-    expect(await listDrift(await createDeployment(OWNED, ...mutations), manifest, options)).toEqual(drift);
-  },
-);
 
 test("the link of a listed router to a transit router is drift until an export lists it", async () => {
   const deployment = await createDeployment(addRouter("az1", "red"), (fixture) =>
@@ -355,118 +99,13 @@ test("the link of a listed router to a transit router is drift until an export l
   expect(await listDrift(deployment, { ...manifest, transit_routers }, DIRECTORY)).toEqual([]);
 });
 
-const setRouter =
-  (options: Record<string, string>, external_ids = {}): FixtureMutation =>
-  (fixture) =>
-    fixture.set("az2.nb", "Logical_Router", "lr2", { options, external_ids });
-const OPTION_OWNER = { "ovn-ic-apply:options:ic-route-filter-learn": "other" };
-const IGNORING = { ...BOTH, ignore_owners: ["other"] };
-const LISTING: Manifest = {
-  version: 1,
-  name: "blue",
-  zones: { az2: { routers: { lr2: { options: FILTER } } } },
-};
-
-test.each<[string, FixtureMutation, Manifest | Manifest[], ApplyManifestOptions, string[]]>([
-  ["is unlisted", setRouter(FILTER), BOTH, DIRECTORY, ["unlisted-router-option az2 lr2"]],
-  ["a manifest that was not passed can list", setRouter(FILTER), BOTH, {}, []],
-  ["another manifest lists", setRouter(FILTER), [BOTH, LISTING], DIRECTORY, []],
-  ["another manifest owns", setRouter(FILTER, OPTION_OWNER), IGNORING, DIRECTORY, []],
-  ["is on the router of a platform", setRouter(FILTER, NEUTRON.external_ids), BOTH, DIRECTORY, []],
-  ["an export omits", setRouter({ "ic-route-deny-adv": ",", "ic-password": "x" }), BOTH, DIRECTORY, []],
-])(
-  "a router option that %s has the listed drift, and remains",
-  async (_, mutation, manifest, options, drift) => {
-    const deployment = await createDeployment(OWNED, mutation);
-    const { warnings } = await deployment.run((session, run) =>
-      applyManifest(session, manifest, { ...run, ...options }),
-    );
-    expect(warnings.filter((text) => text.includes("ic-route-filter-learn")).length).toBeLessThan(2);
-    expect(await listDrift(deployment, manifest, options)).toEqual(drift);
-  },
-);
-
-test("a directory is never clean while a zone that it omits cannot be read", async () => {
-  const deployment = await createDeployment();
-  const manifest = { ...ONLY_AZ1, ...SHARED };
-  deployment.unreachable = ["az2.nb"];
-  expect(await listDrift(deployment.reset(OWNED), manifest, DIRECTORY)).toEqual(["unreadable-zone az2 "]);
-  expect(await listDrift(deployment.reset(OWNED), manifest, { ...DIRECTORY, zones: ["az1"] })).toEqual([]);
-});
-
-/** Gives each router a switch, so that its network can be reached. */
-const addNetworks: FixtureMutation = (fixture) => {
-  for (const n of [1, 2] as const) {
-    const port = { name: `ls${n}-lr${n}`, type: "router", addresses: ["router"] };
-    fixture
-      .add(`az${n}.nb`, "Logical_Switch_Port", { ...port, options: { "router-port": `lr${n}-ls1` } })
-      .add(`az${n}.nb`, "Logical_Switch", { name: `ls${n}`, ports: [port.name] });
-  }
-};
-const REACH: Assertion = { from: "az1/lr1", to: "az2/lr2", expect: "reachable" };
-const FORBID: Assertion = { ...REACH, expect: "unreachable" };
-const asserting = (assertions: Assertion[], port: AttachmentManifest | null = null): Manifest => ({
-  ...withPort(port),
-  transit_switches: { ts1: { assertions } },
-});
-const store = (assertion: Assertion) =>
-  ownSwitch({
-    external_ids: { "ovn-ic-apply": "red", "ovn-ic-assertions-red": JSON.stringify([assertion]) },
-  });
-const UNPLACED = { ...REACH, to_prefix: "10.99.0.0/24" };
-const VIOLATED = ["violated-assertion az1 red"];
-const ISOLATING = { options: { "ic-route-filter-learn": "10.9.0.0/16" } };
-
-test.each<[string, Assertion, Manifest | Manifest[], ApplyManifestOptions, string[]]>([
-  ["holds", REACH, asserting([REACH]), DIRECTORY, []],
-  ["is violated", FORBID, asserting([FORBID]), DIRECTORY, VIOLATED],
-  [
-    "is violated while the plan changes another tenant",
-    FORBID,
-    [asserting([FORBID]), { version: 1, transit_switches: { ts2: null } }],
-    DIRECTORY,
-    VIOLATED,
-  ],
-  ["the plan repairs", FORBID, asserting([FORBID], ISOLATING), DIRECTORY, []],
-  ["the plan removes", FORBID, asserting([]), DIRECTORY, []],
-  ["is not in a directory", FORBID, asserting([FORBID]), {}, []],
-  [
-    "names no router",
-    { ...REACH, to: "az2/x" },
-    asserting([{ ...REACH, to: "az2/x" }]),
-    DIRECTORY,
-    ["unknown-assertion az1 red"],
-  ],
-  [
-    "is unknown",
-    { ...UNPLACED, expect: "unreachable" },
-    asserting([{ ...UNPLACED, expect: "unreachable" }]),
-    DIRECTORY,
-    ["unknown-assertion az1 red"],
-  ],
-])("an assertion that %s has the listed drift", async (_, stored, manifest, options, drift) => {
-  expect(
-    await listDrift(await createDeployment(OWNED, addNetworks, store(stored)), manifest, options),
-  ).toEqual(drift);
-});
-
 test("a plan does not count as the repair of an assertion that waits for a controller", async () => {
   const deployment = (await createDeployment()).reset(OWNED, addNetworks, store(REACH), forgetRoutes);
   const other: Manifest = { version: 1, transit_switches: { ts2: null } };
   expect(await listDrift(deployment, [asserting([REACH]), other], DIRECTORY)).toEqual(VIOLATED);
 });
-
-const PRUNE = { ...DIRECTORY, prune: true };
 const LINK: Assertion = { from: "az1/red", to: "az1/lr1", expect: "unreachable" };
-const editAz1 = (fill: DatabaseEdit<"nb">["fill"]): DatabaseEdit<"nb"> => ({
-  database: "nb",
-  zone: "az1",
-  fill,
-});
 const addRed = editAz1((txn) => void txn.insert("Logical_Router", { name: "red" }));
-const prune = (deployment: PlannedDeployment, manifest: Manifest | Manifest[]) =>
-  deployment.run((session, options) => applyManifest(session, manifest, { ...options, ...PRUNE }));
-const MISSING = [{ kind: "missing-router", manifest: "new", zone: "az1", router: "red" }];
 
 test.each<[string, AttachmentManifest | null]>([
   ["default names", null],
@@ -501,49 +140,6 @@ test.each<[string, AttachmentManifest | null]>([
   expect(deployment.listNames("az1", "Logical_Switch_Port")).not.toContain(
     port?.switch_port ?? "lsp-ts2-az1-red",
   );
-});
-
-const renameRed = editAz1((txn) => {
-  for (const { _uuid } of [...txn.find("Logical_Router", "name", "red")])
-    txn.update("Logical_Router", _uuid, { name: "renamed" });
-});
-const emptySwitch = editAz1((txn) => {
-  for (const { _uuid } of [...txn.find("Logical_Switch", "name", "ts2")])
-    txn.update("Logical_Switch", _uuid, { ports: [] });
-});
-
-test.each([
-  ["was renamed", [renameRed]],
-  ["was deleted with its switch port", [deleteRouter("red"), emptySwitch]],
-])("a router that %s is missing, and nothing is pruned", async (_, edits) => {
-  const deployment = await createDeployment(addRouter("az1", "red"));
-  const manifest = NEW_TENANT({ options: FILTER });
-  await prune(deployment, manifest);
-  await deployment.edit(...edits);
-  expect(await prune(deployment, manifest)).toMatchObject({ targets: [], result: { drift: MISSING } });
-});
-
-test("an adopted port shows that a deleted router was attached, but not that a further one was", async () => {
-  const deployment = await createDeployment(OWNED);
-  await deployment.edit(deleteRouter("lr1"));
-  expect(await listDrift(deployment, BOTH, PRUNE)).toEqual(["missing-router az1 lr1"]);
-  const routers = { ...attach("lr1").routers, ...attach("lr9").routers };
-  await expect(prune(deployment, { ...BOTH, zones: { az1: { routers } } })).rejects.toMatchObject({
-    code: "unknown-router",
-  });
-});
-
-test.each<[string, Manifest, FixtureMutation[]]>([
-  ["is misspelled", { ...BOTH, zones: { az1: attach("lr11", { switch_port: "ts1-az1" }) } }, [OWNED]],
-  [
-    "has only a reservation",
-    NEW_TENANT(),
-    [addTransitSwitch("ts2", { external_ids: { [formatReservationKey("169.254.9.1/24")]: "az1/red" } })],
-  ],
-])("a router that %s is an error", async (_, manifest, mutations) => {
-  await expect(prune(await createDeployment(...mutations), manifest)).rejects.toMatchObject({
-    code: "unknown-router",
-  });
 });
 
 test("an emptied manifest offboards a tenant of a hub, and its revert onboards it again", async () => {
@@ -581,11 +177,4 @@ test.each<[string, ZoneManifest, string | undefined]>([
   const [group] = deployment.getView("az1").nb.HA_Chassis_Group;
   expect(group?.external_ids.get("ovn-ic-apply")).toBe(heir);
   expect(await prune(deployment, other)).toMatchObject({ targets: [], result: { drift: [] } });
-});
-
-test("an emptied manifest warns about its switch that another manifest keeps", async () => {
-  const deployment = await createDeployment(addTransitSwitch("ts2", ownedBy("old")));
-  const other: Manifest = { version: 1, name: "other", transit_switches: { ts2: null } };
-  const { warnings } = await prune(deployment, [{ version: 1, name: "old" }, other]);
-  expect(warnings).toEqual([expect.stringContaining('"old" still owns ts2')]);
 });

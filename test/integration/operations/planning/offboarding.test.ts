@@ -1,32 +1,11 @@
+// These scenarios take several plans. The other cases are in test/unit/operations/planning.
 import { expect, test } from "vitest";
 import { evaluateAssertions } from "#analysis/reachability/index";
-import type { ApplyManifestOptions } from "#operations/manifest/apply-manifest";
 import type { Manifest } from "#operations/manifest/index";
-import { applyManifest } from "#operations/manifest/index";
-import type { PlannedDeployment } from "./planned-deployment.ts";
-import { addRouter, usePlannedDeployments } from "./planned-deployment.ts";
+import { apply, attach, DELETE, onboard, RED } from "#test/unit/operations/planning/offboarding-fixtures";
+import { usePlannedDeployments } from "./planned-deployment.ts";
 
-const createBareDeployment = usePlannedDeployments();
-
-const attach = (router: string, transit: string) => ({
-  routers: { [router]: { transit_switches: { [transit]: null } } },
-});
-const RED: Manifest = {
-  version: 1,
-  name: "red",
-  transit_switches: { ts2: null },
-  zones: { az1: attach("red", "ts2"), az2: attach("red", "ts2") },
-};
-const DELETE = { delete: true };
-
-const apply = (deployment: PlannedDeployment, manifest: Manifest, more: ApplyManifestOptions = {}) =>
-  deployment.run((session, options) => applyManifest(session, manifest, { ...options, ...more }));
-
-async function createDeployment(): Promise<PlannedDeployment> {
-  const deployment = await createBareDeployment(addRouter("az1", "red"), addRouter("az2", "red"));
-  await apply(deployment, RED);
-  return deployment;
-}
+const createDeployment = usePlannedDeployments();
 
 test.each<[string, Manifest]>([
   ["the applied file", RED],
@@ -35,7 +14,7 @@ test.each<[string, Manifest]>([
 ])(
   "the deletion of %s has the plan of an empty manifest, and a second run only warns",
   async (_, manifest) => {
-    const deployment = await createDeployment();
+    const deployment = await onboard(createDeployment);
     const { state } = deployment;
     const { digest } = (await apply(deployment, { version: 1, name: "red" }, { prune: true })).plan;
     deployment.state = state;
@@ -52,55 +31,8 @@ test.each<[string, Manifest]>([
   },
 );
 
-test.each<[string, Manifest]>([
-  [
-    "a copy for another tenant",
-    { ...RED, transit_switches: { ts3: null }, zones: { az1: attach("red", "ts3") } },
-  ],
-  ["a copy that shares only the switch", { ...RED, zones: { az1: attach("lr1", "ts2") } }],
-  ["a file with another name", { ...RED, name: "blue" }],
-  ["a file that was never adopted", { version: 1, name: "blue", zones: { az1: attach("lr1", "ts1") } }],
-])("the deletion of %s fails, even if it is forced", async (_, manifest) => {
-  await expect(apply(await createDeployment(), manifest, DELETE)).rejects.toMatchObject({
-    code: "failed-precondition",
-  });
-});
-
-test("a manifest without ports is deleted only if it lists one of its switches", async () => {
-  const deployment = await createBareDeployment();
-  const hub: Manifest = { version: 1, name: "hub", transit_switches: { hub: null } };
-  await apply(deployment, hub);
-  await expect(apply(deployment, { ...hub, transit_switches: { ts1: null } }, DELETE)).rejects.toMatchObject({
-    code: "failed-precondition",
-  });
-  await apply(deployment, hub, DELETE);
-  expect(deployment.listNames(null, "Transit_Switch")).toEqual(["ts1"]);
-});
-
-test("a manifest whose ports are in IC-NB is deleted only if it lists one of them", async () => {
-  const deployment = await createBareDeployment();
-  const declare = (port: string): Manifest => ({
-    version: 1,
-    name: "vms",
-    transit_switches: { ts2: { ports: { [port]: { chassis: "gw1" } } } },
-  });
-  await apply(deployment, declare("vm1"));
-  await expect(apply(deployment, declare("vm2"), DELETE)).rejects.toMatchObject({
-    code: "failed-precondition",
-  });
-  await apply(deployment, declare("vm1"), DELETE);
-  expect(deployment.listNames(null, "Transit_Switch_Port")).toEqual([]);
-});
-
-test("a listed port without an owner stays, with a warning", async () => {
-  const deployment = await createDeployment();
-  const manifest = { ...RED, zones: { ...RED.zones, az1: attach("lr1", "ts1") } };
-  expect((await apply(deployment, manifest, DELETE)).warnings).toEqual([expect.stringContaining("ts1-az1")]);
-  expect(deployment.getAttachment("az1", "lr1", "ts1")).toBeDefined();
-});
-
 test("an unreadable zone of the file must be excluded, and a later run completes the deletion", async () => {
-  const deployment = await createDeployment();
+  const deployment = await onboard(createDeployment);
   deployment.unreachable = ["az2.nb"];
   await expect(apply(deployment, RED, DELETE)).rejects.toMatchObject({ code: "unreachable" });
   expect((await apply(deployment, RED, { ...DELETE, zones: ["az1"] })).targets).toEqual(["icNb", "az1.nb"]);
@@ -110,7 +42,7 @@ test("an unreadable zone of the file must be excluded, and a later run completes
 });
 
 test("an assertion about a tenant with its own switch is satisfied, and becomes obsolete with the deletion", async () => {
-  const deployment = await createDeployment();
+  const deployment = await onboard(createDeployment);
   const assertions = [{ from: "az1/lr1", to: "az2/red", expect: "unreachable" }] as const;
   await apply(deployment, { version: 1, name: "audit", transit_switches: { ts1: { assertions } } });
   expect(evaluateAssertions(deployment.state)).toMatchObject([{ state: "satisfied" }]);

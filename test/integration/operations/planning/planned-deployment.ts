@@ -1,30 +1,32 @@
 /**
- * Runs operations on a `DeploymentFixture`. A session needs servers, so each operation is planned on six bare
- * `ovsdb-server` processes that hold a copy of the rows. Its steps and the controllers then run in memory.
+ * Runs operations on a `DeploymentFixture`. Each operation is planned on a copy of the rows, which is either in memory or
+ * on six bare `ovsdb-server` processes. Its steps and the controllers then run in memory.
  */
 import { existsSync } from "node:fs";
 import type { JsonValue, OvsSchema } from "ovsdb-client-ts";
 import { OvsdbClient } from "ovsdb-client-ts";
 import { startStandalone } from "ovsdb-client-ts/testing";
 import { afterAll, beforeAll, onTestFinished } from "vitest";
-import { encodeDatum } from "#client/src/wire/datum";
 import type { DatabaseName } from "#core/model/index";
 import { listReservations, SCHEMAS } from "#core/model/index";
 import { extendSchema, reduceSchema, ZONE_ROLE } from "#core/model/rbac/index";
 import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import type { Problem } from "#core/util/problem";
 import { readDumps } from "#deployment/reader/index";
-import type { AnyRowSource } from "#deployment/state/deployment-state";
-import { DeploymentState, getTable } from "#deployment/state/deployment-state";
+import type { DumpResult } from "#deployment/state/database-dump";
+import { isDatabaseDump } from "#deployment/state/database-dump";
+import type { AnyRowSource, DeploymentDumps, DeploymentState } from "#deployment/state/deployment-state";
+import { getTable } from "#deployment/state/deployment-state";
 import { readSnapshot, writeSnapshot } from "#deployment/state/snapshot";
 import { exportManifest } from "#operations/manifest/index";
 import type { ChangeOptions, ChangeResult, ChangeSession, EditPlan } from "#operations/pipeline/index";
 import { SimulatedDeployment } from "#operations/pipeline/index";
 import { openSession } from "#operations/pipeline/session/open-session";
 import { RBAC_TABLES } from "#operations/snapshot/server-access";
-import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
+import { DUMP_TIME } from "#test/harness/analysis/deployment-fixture";
 import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import { insert, namedUuid, transact } from "#test/harness/databases/transact";
+import { encodeColumns, encodeTables } from "#test/harness/deployment/dumps";
 import { waitUntil } from "#test/harness/wait";
 import { buildState } from "#test/unit/operations/pipeline/fixture-states";
 import { addColumns } from "#test/unit/operations/snapshot/ic-databases";
@@ -35,7 +37,7 @@ const LABELS = ["ic.nb", "ic.sb", "az1.nb", "az1.sb", "az2.nb", "az2.sb"];
 /** An endpoint at which no server listens. */
 export const MISSING_SERVER = { remotes: "unix:/nonexistent/db.sock", tls: {} };
 
-/** The problems that every plan has, because neither a controller nor ovn-northd is connected to the servers. */
+/** The problems that every plan on servers has, because neither a controller nor ovn-northd is connected to them. */
 const STOPPED_COMPONENT =
   /^(the controller|ovn-northd|ovn-controller on gateway \S+) .*; the (change|gateway) /;
 
@@ -75,14 +77,15 @@ async function replaceRows({ client }: Server, source: AnyRowSource): Promise<vo
   const tables = [...(source.serverSchema?.tables.values() ?? [])].filter(
     ({ name }) => !RBAC_TABLES.includes(name),
   );
-  const insertions = tables.flatMap(({ name, columns }) =>
-    [...getTable(source, name)].map((row): JsonValue => {
-      const cells = [...columns.values()].map((column) => [
-        column.name,
-        encodeDatum(row[column.name] ?? null, column),
-      ]);
-      return { op: "insert", table: name, uuid: row._uuid, row: Object.fromEntries(cells) };
-    }),
+  const insertions = tables.flatMap((table) =>
+    [...getTable(source, table.name)].map(
+      (row): JsonValue => ({
+        op: "insert",
+        table: table.name,
+        uuid: row._uuid,
+        row: encodeColumns(row, table),
+      }),
+    ),
   );
   // A server rejects a UUID that the same transaction deletes.
   await transact(
@@ -92,14 +95,51 @@ async function replaceRows({ client }: Server, source: AnyRowSource): Promise<vo
   await transact(client, insertions);
 }
 
+/** Copies the rows of a deployment to the servers, and connects to them. */
+async function openOnServers(
+  servers: readonly Server[],
+  { state, configuredZones, unreachable }: PlannedDeployment,
+): Promise<ChangeSession> {
+  const { icNb, icSb, zones } = state.rows;
+  const sources: AnyRowSource[] = [icNb, icSb, ...zones.flatMap(({ nb, sb }) => [nb, sb])];
+  await Promise.all(servers.map((server, i) => sources[i] && replaceRows(server, sources[i])));
+  const getRemote = (index: number) => {
+    const remote = servers[index]?.remote ?? "";
+    return unreachable.includes(LABELS[index] ?? "") ? `${remote}.closed` : remote;
+  };
+  const remotes = Object.entries({
+    az1: { nb: getRemote(2), sb: getRemote(3) },
+    az2: { nb: getRemote(4), sb: getRemote(5) },
+  });
+  return openSession({
+    icNb: getRemote(0),
+    icSb: getRemote(1),
+    zones: Object.fromEntries(remotes.filter(([zone]) => configuredZones.includes(zone))),
+  });
+}
+
+type SessionOpener = (deployment: PlannedDeployment) => Promise<ChangeSession>;
+
+/** Creates a deployment from the changed fixture, and runs its controllers. */
+export type DeploymentFactory = (...mutations: FixtureMutation[]) => Promise<PlannedDeployment>;
+
+function createFactory(open: SessionOpener): DeploymentFactory {
+  return async (...mutations) => {
+    const deployment = new PlannedDeployment(open, buildState(mutations));
+    await deployment.edit();
+    return deployment;
+  };
+}
+
+/** Creates a deployment whose sessions need no servers. They allow only reads and dry runs. */
+export const createMemoryDeployment = createFactory((deployment) => openSession({ dumps: deployment.dumps }));
+
 /**
  * Starts the servers of a test file, and returns the function that creates a deployment on them.
  *
  * With `hasRbac`, the IC databases have the RBAC tables, and IC-NB denies the writes of sessions.
  */
-export function usePlannedDeployments({
-  hasRbac = false,
-} = {}): (...mutations: FixtureMutation[]) => Promise<PlannedDeployment> {
+export function usePlannedDeployments({ hasRbac = false } = {}): DeploymentFactory {
   let servers: Server[] = [];
   beforeAll(async () => {
     servers = await Promise.all(
@@ -112,13 +152,7 @@ export function usePlannedDeployments({
     await Promise.all(servers.map(({ client }) => client.close()));
     await Promise.all(servers.map(({ server }) => server.stop()));
   });
-  return async (...mutations) => {
-    const fixture = new DeploymentFixture();
-    for (const mutate of mutations) mutate(fixture);
-    const deployment = new PlannedDeployment(servers, new DeploymentState(fixture.dumps));
-    await deployment.edit();
-    return deployment;
-  };
+  return createFactory((deployment) => openOnServers(servers, deployment));
 }
 
 /** Formats problems as `ZONE: TEXT`. */
@@ -145,11 +179,45 @@ export class PlannedDeployment {
   configuredZones: readonly string[] = ["az1", "az2"];
   /** The databases that sessions cannot connect to, such as `az2.sb`. */
   unreachable: readonly string[] = [];
-  readonly #servers: readonly Server[];
+  readonly #open: SessionOpener;
 
-  constructor(servers: readonly Server[], state: DeploymentState) {
-    this.#servers = servers;
+  constructor(open: SessionOpener, state: DeploymentState) {
+    this.#open = open;
     this.state = state;
+  }
+
+  /** The current rows, as a snapshot of the configured zones would have them. */
+  get dumps(): DeploymentDumps {
+    const { dumps, rows } = this.state;
+    const read = (label: string, dump: DumpResult, source: AnyRowSource | undefined): DumpResult => {
+      if (!isDatabaseDump(dump) || source === undefined || this.unreachable.includes(label))
+        return { database: dump.database, remote: dump.remote, reason: "connection refused" };
+      return {
+        ...dump,
+        timestamp: DUMP_TIME,
+        tables: encodeTables(source.serverSchema, (name) => getTable(source, name)),
+      };
+    };
+    const zones = dumps.zones
+      .map(({ name, nb, sb }, i) => ({
+        name,
+        nb: read(`${name}.nb`, nb, rows.zones[i]?.nb),
+        sb: read(`${name}.sb`, sb, rows.zones[i]?.sb),
+      }))
+      .filter(({ name }) => this.configuredZones.includes(name ?? ""));
+    const liveness = dumps.liveness && {
+      ...dumps.liveness,
+      zones: dumps.liveness.zones.flatMap((zone) => {
+        const configIndex = zones.findIndex(({ name }) => name === zone.zone);
+        return configIndex < 0 ? [] : { ...zone, configIndex };
+      }),
+    };
+    return {
+      icNb: read("ic.nb", dumps.icNb, rows.icNb),
+      icSb: read("ic.sb", dumps.icSb, rows.icSb),
+      zones,
+      liveness,
+    };
   }
 
   /** Replaces the rows with those of a fixture, without running the controllers. */
@@ -172,22 +240,7 @@ export class PlannedDeployment {
 
   /** Opens a session on the current rows. It stays open until the test ends, unless the caller closes it. */
   async openSession(): Promise<ChangeSession> {
-    const { icNb, icSb, zones } = this.state.rows;
-    const sources: AnyRowSource[] = [icNb, icSb, ...zones.flatMap(({ nb, sb }) => [nb, sb])];
-    await Promise.all(this.#servers.map((server, i) => sources[i] && replaceRows(server, sources[i])));
-    const getRemote = (index: number) => {
-      const remote = this.#servers[index]?.remote ?? "";
-      return this.unreachable.includes(LABELS[index] ?? "") ? `${remote}.closed` : remote;
-    };
-    const remotes = Object.entries({
-      az1: { nb: getRemote(2), sb: getRemote(3) },
-      az2: { nb: getRemote(4), sb: getRemote(5) },
-    });
-    const session = await openSession({
-      icNb: getRemote(0),
-      icSb: getRemote(1),
-      zones: Object.fromEntries(remotes.filter(([zone]) => this.configuredZones.includes(zone))),
-    });
+    const session = await this.#open(this);
     onTestFinished(() => session.close());
     return session;
   }
