@@ -80,7 +80,10 @@ nbctl_for() { printf 'ovn-nbctl --db=unix:%s/%s/ovnnb_db.sock' "$OVN_IC_SANDBOX"
 
 title "Start the IC databases and two availability zones, each with NB, SB and ovn-northd"
 printf '%s\n' '$ eval "$(ovn-icctl sandbox --routes --keep)"'
-environment=$(ovn-icctl sandbox --routes --keep 2>/dev/null)
+# The messages of a successful start would suggest stopping the sandbox by hand, so show them only after a failure.
+messages=$(mktemp)
+environment=$(ovn-icctl sandbox --routes --keep 2>"$messages") || cat "$messages" >&2
+rm "$messages"
 eval "$environment"
 if $keep; then
   trap '(($? == 0)) || echo "demo: to stop the sandbox, run: bin/ovn-icctl sandbox --stop $OVN_IC_SANDBOX" >&2' EXIT

@@ -23,7 +23,7 @@ export function readOwnedFile(path: string): string | null {
   try {
     file = readRegularFile(path, INPUT_LIMITS.config);
   } catch (error) {
-    if (getErrno(error) === "ENOENT") return null;
+    if (["ENOENT", "ENOTDIR"].includes(getErrno(error))) return null;
     throw new SandboxError(
       `${path}: not a valid sandbox file (${describeErrno(error)}); remove it if it is not needed`,
     );
