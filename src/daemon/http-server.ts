@@ -1,20 +1,19 @@
 /**
- * A minimal GET-only HTTP server for metrics and health probes. Each connection serves one request and
- * discards further input, unless the fallback handler takes over the connection.
+ * A minimal GET-only HTTP server for metrics and health probes. Each connection serves one request. A client that
+ * sends a second request, or closes its side of the connection, can lose the response.
  *
- * The server buffers only the request headers, shares response bodies between connections, and closes each
- * connection after a timeout. At the connection limit, it drops the oldest connection. The memory for clients
- * is therefore bounded, and idle connections cannot block a health probe.
+ * The server reads no request body, shares response bodies between connections, and closes each connection after a
+ * timeout, unless the fallback handler takes it over. At the connection limit, it drops the oldest connection. The
+ * memory for clients is therefore bounded, and idle connections cannot block a health probe.
  */
 
 import { once } from "node:events";
 import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from "node:http";
 import type { Server, Socket } from "node:net";
-import { createServer, isIP } from "node:net";
+import { isIP } from "node:net";
 import { hostname } from "node:os";
-import type { Duplex } from "node:stream";
+import { Readable } from "node:stream";
 import { DaemonError } from "./daemon-error.ts";
-import { acceptOneRequest } from "./http-connection.ts";
 import { strerror } from "./unixctl-client.ts";
 
 /** A GET or HEAD request for an allowed host. */
@@ -49,14 +48,24 @@ export interface HttpServerOptions {
   readonly fallback?: (request: HttpRequest, response: ServerResponse) => HttpResponse | null;
 }
 
-/** Maximum lifetime of a connection. */
+/** Maximum lifetime of a connection. The timeouts of `node:http` do not limit the duration of a response. */
 const CONNECTION_TIMEOUT_MS = 5000;
 
 /**
  * The maximum number of open connections. If the limit is too low, a flood of new connections can evict a
- * legitimate client before the client has sent its request.
+ * legitimate client before the client has sent its request. `server.maxConnections` would refuse the newest
+ * connection instead, such as a health probe.
  */
 const MAX_CONNECTIONS = 1024;
+
+/** Maximum size of the request line and headers. Typical monitoring clients send a few hundred bytes. */
+export const MAX_HEADER_BYTES = 8192;
+
+/** Maximum input that the parser receives at once. It limits the number of pipelined requests that are parsed. */
+const READ_SLICE_BYTES = 128;
+
+/** Maximum part of a response body that is written at once. Bun copies the part that the client has not read. */
+const WRITE_SLICE_BYTES = 65_536;
 
 const HOST_PATTERN = /^(?:\[([0-9a-f:.]+)\]|([a-z0-9._-]+))(?::\d{1,5})?$/;
 
@@ -94,27 +103,26 @@ export async function listenHttp(
     clearTimeout(connections.get(socket));
     connections.delete(socket);
   };
-  const sockets = new WeakMap<Duplex, Socket>();
-  const http = (await import("node:http")).createServer(async (request, response) => {
+  /** The connections whose request has arrived. `maxRequestsPerSocket` would not count HTTP/1.0 requests. */
+  const served = new WeakSet<Socket>();
+  const serve = async (request: IncomingMessage, response: ServerResponse) => {
+    const { socket } = request;
+    if (served.has(socket)) return void socket.destroy();
+    served.add(socket);
     const reply = await routeRequest(request, response, routes, known, options);
     if (reply !== null) return sendResponse(response, reply);
-    const socket = sockets.get(request.socket);
-    if (socket === undefined) return;
     release(socket);
     // A client can keep the connection open after the handler has finished its response.
     response.once("close", () => track(socket));
-  });
-  // The HTTP server does not listen itself, because in Bun it would not report a connection that sends nothing.
-  // The half-open options let it reply after the client has sent a FIN. The low `highWaterMark` lets
-  // `acceptOneRequest` apply backpressure immediately.
-  Object.assign(http, { httpAllowHalfOpen: true });
-  const server = createServer({ allowHalfOpen: true, highWaterMark: 1 }, (socket) => {
+  };
+  const { createServer } = await import("node:http");
+  // `serve` must count every request, so `node:http` must not reject one for its Host or Expect header.
+  const server = createServer({ maxHeaderSize: MAX_HEADER_BYTES, requireHostHeader: false }, serve);
+  server.on("checkExpectation", serve);
+  server.on("connection", (socket) => {
     track(socket);
     socket.once("close", () => release(socket));
-    acceptOneRequest(socket, (stream) => {
-      sockets.set(stream, socket);
-      http.emit("connection", stream);
-    });
+    socket.on("readable", () => readUntil(socket, () => served.has(socket)));
   });
   try {
     await once(server.listen({ host, port }), "listening");
@@ -129,6 +137,20 @@ export async function listenHttp(
       for (const socket of connections.keys()) socket.destroy();
     },
   };
+}
+
+/**
+ * Passes the buffered input of a socket to `node:http` until `hasRequest` returns true. A socket with a "readable"
+ * listener emits only the data that `read` returns. Node.js would otherwise parse all pipelined requests that it has
+ * received, whatever `maxRequestsPerSocket` is.
+ */
+function readUntil(socket: Socket, hasRequest: () => boolean): void {
+  while (!socket.destroyed && !hasRequest()) {
+    if (socket.read(Math.min(socket.readableLength, READ_SLICE_BYTES)) !== null) continue;
+    // `maxHeaderSize` does not count separators.
+    if (socket.bytesRead > 2 * MAX_HEADER_BYTES) socket.destroy();
+    return;
+  }
 }
 
 /** Splits a listen address. @throws DaemonError if the address is invalid. */
@@ -149,11 +171,18 @@ export function isLoopback(where: string): boolean {
   return host === "localhost" || host === "::1" || (isIP(host) === 4 && host.startsWith("127."));
 }
 
-/** Sends a response and ends the connection. */
+/** Sends a response and ends the connection. Slow clients share a body only if it is a buffer. */
 export function sendResponse(response: ServerResponse, { status, type, body, headers }: HttpResponse): void {
   if (response.destroyed || response.headersSent) return;
-  writeResponseHead(response, status, type, { "Content-Length": `${Buffer.byteLength(body)}`, ...headers });
-  response.end(body);
+  const bytes = typeof body === "string" ? Buffer.from(body) : body;
+  writeResponseHead(response, status, type, { "Content-Length": `${bytes.length}`, ...headers });
+  if (bytes.length <= WRITE_SLICE_BYTES) response.end(bytes);
+  else Readable.from(sliceBody(bytes)).pipe(response);
+}
+
+function* sliceBody(body: Buffer): Generator<Buffer> {
+  for (let start = 0; start < body.length; start += WRITE_SLICE_BYTES)
+    yield body.subarray(start, start + WRITE_SLICE_BYTES);
 }
 
 /** Starts a response. Without a `Content-Length` in `headers`, its body ends when the connection closes. */
@@ -186,7 +215,7 @@ async function routeRequest(
 ): Promise<HttpResponse | null> {
   if (!url.startsWith("/"))
     return textResponse(400, "invalid request line: expected METHOD /PATH HTTP/1.1\n");
-  // Only HTTP/1.0 can omit the header. Bun does not check that.
+  // Only HTTP/1.0 can omit the header.
   const [hostHeader = httpVersion === "1.0" ? "localhost" : "", ...repeated] = headersDistinct["host"] ?? [];
   const [, bracketed, plain] = HOST_PATTERN.exec(hostHeader.toLowerCase()) ?? [];
   const host = bracketed ?? plain?.replace(/\.$/, "");

@@ -1,31 +1,81 @@
-import { once } from "node:events";
+import { subscribe, unsubscribe } from "node:diagnostics_channel";
+import { EventEmitter, once } from "node:events";
 import type { ServerResponse } from "node:http";
 import { connect } from "node:net";
 import { text } from "node:stream/consumers";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { listenHttp, parseAddress, sendResponse, textResponse, writeResponseHead } from "#daemon/http-server";
+import type { HttpServerOptions } from "#daemon/http-server";
+import {
+  listenHttp,
+  MAX_HEADER_BYTES,
+  parseAddress,
+  sendResponse,
+  textResponse,
+  writeResponseHead,
+} from "#daemon/http-server";
 import { HttpTokenAuth } from "#daemon/http-token";
 import { waitUntil } from "#test/harness/wait";
 
-test("pipelined requests do not reach a handler", async () => {
-  const paths: string[] = [];
-  const server = await listenHttp(
-    "0",
-    {},
-    {
-      fallback: ({ path }) => {
-        paths.push(path);
-        return textResponse(200, "ok\n");
-      },
-    },
-  );
-  onTestFinished(() => server.close());
-  const client = connect(parseAddress(server.address)).resume();
-  client.write(
-    ["/first", "/second"].map((path) => `GET ${path} HTTP/1.1\r\nHost: localhost\r\n\r\n`).join(""),
-  );
-  await once(client, "close");
-  expect(paths).toEqual(["/first"]);
+/** Starts a server whose connections never time out, and connects to it. */
+async function connectTo(fallback: NonNullable<HttpServerOptions["fallback"]>) {
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+  const server = await listenHttp("0", {}, { fallback });
+  const client = connect(parseAddress(server.address));
+  // The server resets a connection that has unread input.
+  client.on("error", () => client.destroy());
+  onTestFinished(() => {
+    client.destroy();
+    server.close();
+    vi.useRealTimers();
+  });
+  return { client, closed: new Promise((resolve) => client.once("close", resolve)) };
+}
+
+const REQUEST = "GET / HTTP/1.1\r\nHost: localhost\r\n\r\n";
+
+test.each([
+  ["HTTP/1.1", REQUEST],
+  ["HTTP/1.0", "GET / HTTP/1.0\r\nConnection: keep-alive\r\n\r\n"],
+  ["no Host header", "GET / HTTP/1.1\r\n\r\n"],
+  ["an Expect header", "GET / HTTP/1.1\r\nHost: localhost\r\nExpect: other\r\n\r\n"],
+])("pipelined requests with %s reach no handler, and few of them are parsed", async (_, request) => {
+  const onParsed = vi.fn();
+  subscribe("http.server.request.start", onParsed);
+  onTestFinished(() => void unsubscribe("http.server.request.start", onParsed));
+  const fallback = vi.fn(() => null);
+  const { client, closed } = await connectTo(fallback);
+  client.resume().write(REQUEST + request.repeat(100));
+  await closed;
+  expect(fallback).toHaveBeenCalledOnce();
+  expect(onParsed.mock.calls.length).toBeGreaterThan(1);
+  expect(onParsed.mock.calls.length).toBeLessThan(10);
+});
+
+test("a client that sends only empty lines is dropped without a response", async () => {
+  const { client, closed } = await connectTo(() => textResponse(200, "ok\n"));
+  client.resume().write("\r\n".repeat(2 * MAX_HEADER_BYTES));
+  await closed;
+  expect(client.bytesRead).toBe(0);
+});
+
+test("a request with long headers gets the whole of a large body", async () => {
+  const body = Array.from({ length: 100_000 }, (_, n) => n).join();
+  const { client } = await connectTo(() => textResponse(200, body));
+  client.write(`GET / HTTP/1.1\r\nHost: localhost\r\nCookie: ${"x".repeat(MAX_HEADER_BYTES - 100)}\r\n\r\n`);
+  expect((await text(client)).split("\r\n\r\n")[1]).toBe(body);
+});
+
+test("a response of the fallback handler closes when its client leaves", async () => {
+  const responses = new EventEmitter();
+  const { client } = await connectTo((_, response) => {
+    responses.emit("start", response);
+    return null;
+  });
+  client.write(REQUEST);
+  const [response] = await once(responses, "start");
+  client.end();
+  await once(response, "close");
+  expect(response.destroyed).toBe(true);
 });
 
 test("close drops a client that stays connected after a response of the fallback handler", async () => {

@@ -191,10 +191,6 @@ export class WebUi {
     if (missed.some(({ name }) => name === "topology"))
       missed.unshift({ id: null, name: "connections", data: this.#cached?.connections ?? [] });
     this.#subscribers.add(response, missed);
-    // Closing the page only half-closes the connection.
-    const { socket } = response.req;
-    if (socket.readableEnded) response.destroy();
-    else socket.once("end", () => response.destroy());
   }
 }
 
