@@ -41,6 +41,7 @@ export type { ZoneVersions } from "#analysis/status/versions";
 export type { DeploymentEndpoints } from "#core/connection/endpoints";
 export type { CronJob } from "#core/model/liveness/cron-job";
 export type { Assertion } from "#core/model/transit/assertions";
+export type { ReadFailureKind } from "#core/util/connection-failures";
 export type { DomainDatapath, RoutingDomain, RoutingDomainMember } from "#deployment/domains/routing-domains";
 export { findRoutingDomain, listRoutingDomains } from "#deployment/domains/routing-domains";
 export type { DrainedGateway, GatewayDrainState } from "#deployment/gateways/gateway-drains";

@@ -6,7 +6,7 @@ import { once } from "node:events";
 import { readFile } from "node:fs/promises";
 import { isIPv6 } from "node:net";
 import { addressKey } from "#core/model/tables/keys";
-import { describeErrno } from "#core/util/system-error";
+import { describeErrno, getErrno } from "#core/util/system-error";
 import type { LocalGateway, TunnelPort } from "./local-gateway.ts";
 import type { PingMeasurement } from "./measure.ts";
 import type { SwitchConnection } from "./switch-connection.ts";
@@ -106,7 +106,9 @@ async function readKernelRoute(tunnel: TunnelPort): Promise<TunnelHostState["rou
     await once(socket, "connect");
     return { state: "present", source: addressKey(socket.address().address) };
   } catch (error) {
-    return /E(NET|HOST)UNREACH/.test(describeErrno(error)) ? { state: "absent" } : unreadable(error);
+    return ["ENETUNREACH", "EHOSTUNREACH"].includes(getErrno(error))
+      ? { state: "absent" }
+      : unreadable(error);
   } finally {
     socket.close();
   }

@@ -7,6 +7,7 @@ import { OvsdbClient, OvsdbError } from "ovsdb-client-ts";
 import type { DatabaseEndpoint } from "#core/connection/endpoints";
 import { hostKey } from "#core/net/port-addresses";
 import { defineColumn } from "#core/schema/keys/index";
+import { getReadFailureKind } from "#core/util/connection-failures";
 import { getOvsRunDirectory } from "#core/util/default-remotes";
 import { ProblemError } from "#core/util/problem";
 import { suggestCommand } from "#core/util/suggested-commands";
@@ -117,9 +118,10 @@ export async function readLocalGateway(timeout: number, chassis?: string): Promi
     return resolveLocalGateway(await replicateVswitch(client).synced({ timeout }), nameOverride);
   } catch (error) {
     if (!(error instanceof OvsdbError)) throw error;
-    const hint = /permission denied/i.test(error.message)
-      ? "run this command as root"
-      : "run this command on a gateway; set OVS_RUNDIR if Open vSwitch uses another run directory";
+    const hint =
+      getReadFailureKind(error) === "socket-denied"
+        ? "run this command as root"
+        : "run this command on a gateway; set OVS_RUNDIR if Open vSwitch uses another run directory";
     throw new ProblemError(`cannot connect to Open vSwitch: ${error.message}`, {
       code: "unreachable",
       cause: error,

@@ -4,6 +4,7 @@ import { connect } from "node:net";
 import { RequestError } from "ovsdb-client-ts";
 import { Connection } from "ovsdb-client-ts/internal";
 import { ProblemError } from "#core/util/problem";
+import { getErrno } from "#core/util/system-error";
 import { getOvsRunPath } from "./local-gateway.ts";
 import { encodeHandshake, encodeMessage, MESSAGE_TYPES, OPENFLOW_HEADER_BYTES } from "./openflow.ts";
 
@@ -123,9 +124,10 @@ export class SwitchConnection {
 
   #createError(cause: unknown): ProblemError {
     const reason = cause instanceof Error ? cause.message : String(cause);
-    const hint = reason.includes("EACCES")
-      ? "run this command as root"
-      : `check that ovs-vswitchd is running and has the bridge ${this.bridge}, and check its log`;
+    const hint =
+      getErrno(cause) === "EACCES"
+        ? "run this command as root"
+        : `check that ovs-vswitchd is running and has the bridge ${this.bridge}, and check its log`;
     return new ProblemError(`request to ovs-vswitchd failed: ${reason}`, { code: "failed", hints: [hint] });
   }
 }

@@ -70,6 +70,7 @@ export type {
 export {
   type CommitOutcome,
   ConnectionError,
+  type ConnectionErrorKind,
   type ConnectionErrorOptions,
   DatabaseFileError,
   LockNotHeldError,

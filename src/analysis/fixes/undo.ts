@@ -8,22 +8,17 @@ import type { Fix } from "#core/util/problem";
 import type { NbWrite } from "./nb-writes.ts";
 import { formatNbctlArgv } from "./nb-writes.ts";
 
-const UNDO_CONDITION = "the change was a mistake";
-
 /** Builds the command that makes the writes in one transaction. It has no edit, so `doctor --fix` never runs it. */
 export function undoFix(zone: string | null, writes: readonly NbWrite[]): Fix {
   const distinct = selectDistinct(writes, ({ record, column, key }) => `${record} ${column} ${key}`);
   // `add` must precede `remove`, because `ovn-nbctl` checks the minimum size of a set after each write.
   const sorted = distinct.toSorted((left, right) => left.words.join().localeCompare(right.words.join()));
-  return { zone, argv: formatNbctlArgv(sorted), condition: UNDO_CONDITION };
+  return { zone, argv: formatNbctlArgv(sorted), isUndo: true, condition: "the change was a mistake" };
 }
 
-/**
- * Checks whether `undoFix` has built a command. The condition is its only mark in the JSON results of a monitor, from
- * which `status` selects the next steps.
- */
-export function isUndoFix({ condition }: Fix): boolean {
-  return condition === UNDO_CONDITION;
+/** Checks whether `undoFix` has built a command. */
+export function isUndoFix({ isUndo }: Fix): boolean {
+  return isUndo === true;
 }
 
 /** Checks whether the zone's controller maintains a row of NB, and would therefore overwrite an undo. */

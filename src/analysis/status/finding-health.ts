@@ -14,12 +14,13 @@ export function assessCauses(deployment: DeploymentState, findings: readonly Doc
 
 /** Converts a finding to the health that it implies. */
 export function toHealth(finding: DoctorFinding): Health {
-  const { degrades: reason, text, code, fix, occurrences, contact, suspectZones, since } = finding;
+  const { degrades: reason, text, id, code, fix, occurrences, contact, suspectZones, since } = finding;
   return {
     state: getFindingState(finding),
     ...(reason && { reason }),
     text,
     code,
+    findingId: id,
     // A warning gets no command that changes forwarding, so the operator continues with `trace`.
     fix: finding.severity === "warning" ? listFixesWithTrace(finding) : fix,
     ...(occurrences && { occurrences }),

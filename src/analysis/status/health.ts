@@ -38,6 +38,8 @@ export interface Health {
   readonly text: string;
   /** The code of the `doctor` check that reported the finding. */
   readonly code?: string;
+  /** The `DoctorFinding.id` of the finding. */
+  readonly findingId?: string;
   /** The commands that fix the finding. */
   readonly fix?: readonly Fix[];
   /** Present if the finding combines several findings with one cause. */

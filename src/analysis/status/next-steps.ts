@@ -7,6 +7,7 @@ import { suggestCommand } from "#core/util/suggested-commands";
 import { formatNameList } from "#core/util/summarize-names";
 import { nameZone } from "#core/util/zone-name";
 import { isAbsentDatabase } from "#deployment/state/database-dump";
+import type { UnavailableDatabase } from "#deployment/state/deployment-state";
 import { describeLostSite, isSilence, LOST_SITE_GUIDE } from "../doctor/assessment/lost-site.ts";
 import type { PeerContact } from "../doctor/index.ts";
 import { isMuteFix } from "../fixes/mute.ts";
@@ -36,16 +37,16 @@ const UNREACHABLE_IC_HINT = `${UNREACHABLE_HINT}. If the IC database files are l
  * example if access to a socket was denied.
  */
 export function findServerHint(
-  failures: readonly { readonly zone: string | null; readonly reason: string }[],
+  failures: readonly Pick<UnavailableDatabase, "zone" | "kind">[],
 ): string | undefined {
-  const down = failures.filter(({ reason }) => isSilence(reason));
+  const down = failures.filter(isSilence);
   if (down.length === 0) return undefined;
   return down.some(({ zone }) => zone === null) ? UNREACHABLE_IC_HINT : UNREACHABLE_HINT;
 }
 
 /** Returns the hint for zones whose database servers may be down, or undefined if there is no such zone. */
 export function findZoneServerHint({ unavailable }: DeploymentStatus): string | undefined {
-  const down = unavailable.filter(({ zone, reason }) => zone !== null && isSilence(reason));
+  const down = unavailable.filter((database) => database.zone !== null && isSilence(database));
   if (down.length === 0) return undefined;
   const silent = [...groupByKeys(down, ({ zone }) => (zone === null ? [] : [zone]))].flatMap(
     ([zone, databases]) => (databases.length > 1 ? zone : []),

@@ -5,7 +5,7 @@ import { formatAllOf, formatCountedNoun } from "#core/util/counted-noun";
 import { formatNameList, MAX_LISTED_NAMES } from "#core/util/summarize-names";
 import { upperFirst } from "#core/util/upper-first";
 import { nameZone, UNNAMED_ZONE } from "#core/util/zone-name";
-import { isAbsentDatabase } from "#deployment/state/database-dump";
+import { ABSENT_REASON, isAbsentDatabase } from "#deployment/state/database-dump";
 import type { Degradation } from "../doctor/index.ts";
 import type { PathCounts } from "../paths/summary.ts";
 import type { DeploymentStatus, Health, HealthState, TenantStatus, ZoneStatus } from "./health.ts";
@@ -179,7 +179,7 @@ function describeUnreadDatabases(status: DeploymentStatus): string {
   const [absent, other] = unread.filter(isAbsentDatabase);
   if (absent === undefined) return `cannot read ${unread.length === 1 ? "one of " : ""}the IC databases`;
   const subject = other ? "the IC databases are" : `the ${DATABASE_LABELS[absent.database]} database is`;
-  return `${subject} ${absent.reason}`;
+  return `${subject} ${ABSENT_REASON}`;
 }
 
 function describeIcDatabases(status: DeploymentStatus): Clause[] {

@@ -1,5 +1,6 @@
 import { getFaultId } from "#core/model/diagnostics/faults";
 import { groupByKeys } from "#core/util/group-by";
+import { getOrCreate } from "#core/util/maps";
 import { describeUnreachable } from "#deployment/state/database-dump";
 import type { DoctorFinding } from "../doctor/index.ts";
 import { getAssertionKind, getCheck, getFindingState } from "../doctor/index.ts";
@@ -13,6 +14,8 @@ import { listVerdictSubjects } from "../status/verdict.ts";
 import type { CauseOnset, TopologyCause, ViolatedAssertion } from "./model.ts";
 
 const isViolation = ({ code }: DoctorFinding) => getAssertionKind(getCheck(code)) !== undefined;
+
+const isUnchecked = ({ state, code }: Health) => state === "unknown" && code === undefined;
 
 /**
  * Lists the reasons for the states that are not healthy, worst first.
@@ -34,29 +37,43 @@ export function listCauses(
       { state, text, zones, affectedZones: paths?.zones ?? [], finding: index, ...describeCauseOnset(since) },
     ];
   });
-  const unchecked = [...status.zones, ...listTenantFaults(status)].filter(
-    ({ state, code }) => state === "unknown" && code === undefined,
-  );
   // An unreadable IC database is also the reason why the zones are unknown.
-  const reasons = [
-    ...listUnavailableIc(status).map((database) => ({ text: describeUnreachable(database) })),
-    ...unchecked,
+  const reasons: { text: string; subject: Health; zone?: string; isUnreadable: boolean }[] = [
+    ...listUnavailableIc(status).map((database) => ({
+      text: describeUnreachable(database),
+      subject: status.ic,
+      isUnreadable: true,
+    })),
+    ...status.zones.filter(isUnchecked).map((subject) => {
+      const { text, zone } = subject;
+      return { text, subject, zone, isUnreadable: status.unavailable.some((unread) => unread.zone === zone) };
+    }),
+    ...listTenantFaults(status)
+      .filter(isUnchecked)
+      .map((subject) => ({ text: subject.text, subject, isUnreadable: false })),
   ];
-  const gaps = [...groupByKeys(reasons, ({ text }) => [text])].map(
-    ([text, subjects]): TopologyCause => ({
+  const gapBySubject = new Map<Health, TopologyCause>();
+  const gaps = [...groupByKeys(reasons, ({ text }) => [text])].map(([text, group]) => {
+    const gap: TopologyCause = {
       state: "unknown",
       text,
-      zones: subjects.flatMap((subject) => ("zone" in subject ? String(subject.zone) : [])),
+      zones: group.flatMap(({ zone }) => zone ?? []),
       affectedZones: [],
-    }),
-  );
+      ...(group.some(({ isUnreadable }) => isUnreadable) && { isUnreadable: true }),
+    };
+    for (const { subject } of group) if (isUnchecked(subject)) getOrCreate(gapBySubject, subject, () => gap);
+    return gap;
+  });
   const all = [...faults, ...gaps, ...listPathCauses([...faults, ...gaps], paths, findings, muted)];
   const sorted = HEALTH_STATES.flatMap((state) => all.filter((cause) => cause.state === state));
-  // The text of a tenant is that of a single finding, which `groupByCause` may have combined with others.
-  const findCause = ({ state, text, code }: Health) =>
-    sorted.find((cause) => text.startsWith(cause.text)) ??
-    sorted.find(({ finding }) => finding !== undefined && findings[finding]?.code === code) ??
-    sorted.find((cause) => cause.state === state);
+  const findReported = (member: "id" | "code", value: string | undefined) =>
+    sorted.find(({ finding }) => finding !== undefined && findings[finding]?.[member] === value);
+  // A tenant refers to a single finding, which `groupByCause` may have combined with others.
+  const findCause = (subject: Health) =>
+    gapBySubject.get(subject) ??
+    findReported("id", subject.findingId) ??
+    findReported("code", subject.code) ??
+    sorted.find(({ state }) => state === subject.state);
   const named = new Set([
     ...listVerdictSubjects(status).map(findCause),
     sorted.find(breaksPaths),

@@ -235,6 +235,8 @@ export interface TopologyCause extends CauseOnset {
   readonly finding?: number;
   /** Set for the first cause of each fault that the verdict names. */
   readonly isMain?: true;
+  /** Set if the cause is a database that could not be read. */
+  readonly isUnreadable?: true;
   /** Set if the cause changes no state because its finding is muted. */
   readonly isMuted?: true;
 }

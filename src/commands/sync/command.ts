@@ -7,7 +7,7 @@ import type { SyncResult, SyncStatus } from "#core/sync/pass/result";
 import { SyncError } from "#core/sync/pass/result";
 import { simulateZone, syncZone } from "#core/sync/pass/sync-zone";
 import { UNNAMED_ZONE_REASON } from "#core/sync/reconcilers/index";
-import { isSocketAccessDenied, SOCKET_OWNER_HINT } from "#core/util/connection-failures";
+import { getReadFailureKind, SOCKET_OWNER_HINT } from "#core/util/connection-failures";
 import { groupByKeys } from "#core/util/group-by";
 import { ProblemError } from "#core/util/problem";
 import { setUpV8 } from "#platform/v8-tuning";
@@ -58,7 +58,8 @@ async function runSync(options: SyncCommandOptions): Promise<void> {
     await printResult(options, signals, error instanceof SyncError ? error.result : notStarted);
     // Print the hints separately, because the message in the result must be a single line.
     for (const line of formatHintLines(error.hints)) writeEscaped(2, `${line}\n`);
-    if (isSocketAccessDenied(error.message)) writeEscaped(2, `${formatHintLines([SOCKET_OWNER_HINT])}\n`);
+    if (getReadFailureKind(error) === "socket-denied")
+      writeEscaped(2, `${formatHintLines([SOCKET_OWNER_HINT])}\n`);
     else if (error instanceof SyncError && mayHaveWrongRemotes(error)) printRemoteSources(options);
   } finally {
     signals.release();

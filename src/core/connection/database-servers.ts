@@ -1,5 +1,7 @@
 /** The control connections to all servers of one database. */
 import type { DatabaseStatus, OvsdbClient } from "ovsdb-client-ts";
+import { ConnectionError } from "ovsdb-client-ts";
+import { combineErrorKinds } from "ovsdb-client-ts/internal";
 import type { DatabaseName } from "../util/default-remotes.ts";
 import { groupServers } from "./cluster-split.ts";
 import type { DatabaseEndpoint } from "./endpoints.ts";
@@ -158,15 +160,18 @@ export class DatabaseServers {
     return found;
   }
 
-  /** Describes why `findClient` has rejected each server. */
-  describeFailure(): string {
+  /** Returns an error that describes why `findClient` has rejected each server. */
+  createFailure(): ConnectionError {
     const describe = ({ remote, client, failure }: ServerConnection) => {
       const status = client?.session.status;
       if (!status) return failure;
       if (status.model === "relay") return `${remote}: relay database server cannot be a leader`;
       return `${remote}: ${status.model} database server is ${status.connected ? "not cluster leader" : "disconnected from cluster"}`;
     };
-    return this.connections.map(describe).join("; ");
+    const kinds = this.connections.map(({ lastError }) =>
+      lastError instanceof ConnectionError ? lastError.kind : "other",
+    );
+    return new ConnectionError(this.connections.map(describe).join("; "), { kind: combineErrorKinds(kinds) });
   }
 
   /** Extends a short wait, in milliseconds, by the time that a few requests to the most distant server take. */

@@ -1,7 +1,8 @@
 // The locations of a deployment's databases.
 
 import type { RemoteCommands, TlsOptions } from "ovsdb-client-ts";
-import { isSocketAccessDenied, SOCKET_OWNER_HINT } from "../util/connection-failures.ts";
+import type { ReadFailureKind } from "../util/connection-failures.ts";
+import { SOCKET_OWNER_HINT } from "../util/connection-failures.ts";
 import { findClosestMatch } from "../util/nearest.ts";
 import { toPrintable } from "../util/printable.ts";
 import type { Hint } from "../util/problem.ts";
@@ -20,8 +21,8 @@ export interface DatabaseEndpoint {
 }
 
 /** Returns the first things to check if a database cannot be read. */
-export function listRemoteHints(endpoint: DatabaseEndpoint | null, reason: string): string[] {
-  if (isSocketAccessDenied(reason)) return [SOCKET_OWNER_HINT];
+export function listRemoteHints(endpoint: DatabaseEndpoint | null, kind: ReadFailureKind): string[] {
+  if (kind === "socket-denied") return [SOCKET_OWNER_HINT];
   return endpoint?.source === undefined
     ? []
     : [toPrintable(`check the remotes, which come from ${endpoint.source}`)];

@@ -86,10 +86,14 @@ export class ServerConnection {
     return this.#error?.cause !== undefined;
   }
 
+  /** The error of the last attempt or of the connection; null if there is none, or a response is awaited. */
+  get lastError(): OvsdbError | null {
+    return this.pendingSince === null ? (this.#error ?? this.#client?.session.lastError ?? null) : null;
+  }
+
   /** Why `client` is null. */
   get failure(): string {
-    const error = this.pendingSince === null ? (this.#error ?? this.#client?.session.lastError) : null;
-    return error?.message ?? `${this.remote}: no response`;
+    return this.lastError?.message ?? `${this.remote}: no response`;
   }
 
   /** The current status. A server that has closed the connection is unreachable. */

@@ -1,7 +1,7 @@
 // A zone is identified by its NB_Global.name. Its name in the config file or in `--az` is only a label.
 
 import { OvsdbError } from "ovsdb-client-ts";
-import { getConnectionErrorCode } from "../util/connection-failures.ts";
+import { DatabaseReadError, getReadFailureKind } from "../util/connection-failures.ts";
 import { createUnknownNameError } from "../util/known-names.ts";
 import { toPrintable } from "../util/printable.ts";
 import { ProblemError } from "../util/problem.ts";
@@ -17,7 +17,7 @@ export async function readZoneName(nb: DatabaseEndpoint, limits: PoolLimits): Pr
   try {
     const client = await servers.findClient(isConnected, limits);
     limits.signal?.throwIfAborted();
-    if (client === null) return new Error(servers.describeFailure());
+    if (client === null) return servers.createFailure();
     const { signal, timeout } = limits;
     const [global] = await client.select("NB_Global", { columns: ["name"], signal, timeout });
     return String(global?.["name"] ?? "");
@@ -57,9 +57,10 @@ export async function requireSelectedZone(resolver: EndpointResolver, limits: Po
   const nb = resolver.resolveDatabase("nb");
   const name = await readZoneName(nb, limits);
   if (typeof name !== "string")
-    throw new ProblemError(`cannot read the NB of zone ${label}: ${name.message}`, {
-      code: getConnectionErrorCode(name.message),
-    });
+    throw new DatabaseReadError(
+      `cannot read the NB of zone ${label}: ${name.message}`,
+      getReadFailureKind(name),
+    );
   if (resolver.hasLabel(label))
     requireMatchingLabel(resolver.resolveDeployment(), { label, name, remotes: nb.remotes });
   else if (name !== "" && name !== label) throw createUnknownNameError("zone", label, [name]);

@@ -56,6 +56,8 @@ export interface Fix {
   readonly placeholders?: readonly string[];
   /** Set if the command only shows rows. */
   readonly isInspection?: true;
+  /** Set if the command undoes a change since the baseline. */
+  readonly isUndo?: true;
   /**
    * A precondition that the administrator must confirm before running the command. The text is printed after
    * the word "if".

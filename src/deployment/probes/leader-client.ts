@@ -81,6 +81,6 @@ export class LeaderClient<D extends DatabaseName> {
     }
     const isElection = servers.connections.length > 1 && models.length > 0;
     if (isElection) throw new LeaderError(`${label} has no leader among ${servers.endpoint.remotes}`, true);
-    throw new LeaderError(`${label}: ${servers.describeFailure()}`, false);
+    throw new LeaderError(`${label}: ${servers.createFailure().message}`, false);
   }
 }

@@ -94,12 +94,15 @@ export class DeploymentReplicas {
    * @param buffered provides the rows; default: the replicas
    */
   currentDeployment(buffered?: ReplicaReader): DeploymentState {
-    const describe = ({ database, dumpResult, unavailableReason }: ReplicatedDatabase): DumpResult => {
+    const describe = (replicated: ReplicatedDatabase): DumpResult => {
+      const { database, dumpResult, unavailableReason } = replicated;
       const { remote, probe } = dumpResult;
       const split =
         database === "icNb" || database === "icSb" ? findSplitError(database, probe?.servers ?? []) : null;
       const reason = split?.message ?? unavailableReason;
-      return reason === null ? dumpResult : { database, remote, reason, ...(probe && { probe }) };
+      if (reason === null) return dumpResult;
+      const kind = split === null ? replicated.failureKind : "unreachable";
+      return { database, remote, kind, reason, ...(probe && { probe }) };
     };
     return this.#buildState((replicated, database) => {
       if (!isDatabaseDump(describe(replicated))) return createEmptyRowSource(database);

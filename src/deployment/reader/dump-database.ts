@@ -23,6 +23,7 @@ import { isZoneRoleInstalled, RBAC_POLICIES, ZONE_ROLE_QUERY } from "#core/model
 import { DATABASE_NAMES } from "#core/model/tables/databases";
 import { isUnknownColumn } from "#core/schema/forwarding-settings";
 import { is, requireArguments } from "#core/util/arguments";
+import { getReadFailureKind } from "#core/util/connection-failures";
 import { probeServers } from "../probes/probe-servers.ts";
 import type { DumpResult } from "../state/database-dump.ts";
 import { isDatabaseDump } from "../state/database-dump.ts";
@@ -113,7 +114,7 @@ export async function dumpServers(group: DatabaseServers, options: ServerDumpOpt
 
 function describeUnreadable({ database, endpoint, servers }: DatabaseServers, reason: string): DumpResult {
   const probe = { timestamp: new Date().toISOString(), servers, index: null, files: [], unverified: false };
-  return { database, remote: endpoint.remotes, reason, probe };
+  return { database, remote: endpoint.remotes, kind: "unreachable", reason, probe };
 }
 
 function describeSplitDatabase(group: DatabaseServers): DumpResult | null {
@@ -145,7 +146,7 @@ async function fetchFromAnyServer(
       if (hasQuorum === false) return describeUnreadable(group, `the cluster ${liveness.text}`);
       const canRetry = error instanceof ConnectionError && (wasIdle || hasQuorum === true);
       if (!canRetry || attempt === MAX_DUMP_ATTEMPTS)
-        return { database, remote: endpoint.remotes, reason: error.message };
+        return { database, remote: endpoint.remotes, kind: getReadFailureKind(error), reason: error.message };
     } finally {
       await own?.close();
     }

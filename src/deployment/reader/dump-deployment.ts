@@ -70,7 +70,8 @@ async function dumpDatabases(
   { tables, complete, ...options }: PooledDumpOptions,
 ): Promise<DeploymentDumps> {
   const read = async (database: DatabaseName, endpoint: DatabaseEndpoint | null): Promise<DumpResult> => {
-    if (endpoint === null) return { database, remote: null, reason: "no remote is configured" };
+    if (endpoint === null)
+      return { database, remote: null, kind: "unreachable", reason: "no remote is configured" };
     return dumpServers(options.pool.getServers(database, endpoint), {
       ...options,
       complete: complete === true && (database === "icNb" || database === "icSb"),

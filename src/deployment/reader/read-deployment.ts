@@ -200,7 +200,8 @@ function openClients(source: PooledSource) {
 async function readStatus(source: PooledSource, id: DatabaseId): Promise<DumpResult> {
   const { pool, timeout, liveness } = source;
   const endpoint = findEndpoint(source.endpoints, id);
-  if (endpoint === null) return { database: id.database, remote: null, reason: "no remote is configured" };
+  if (endpoint === null)
+    return { database: id.database, remote: null, kind: "unreachable", reason: "no remote is configured" };
   const options = { pool, timeout, omitsRows: true, selection: liveness === "identify" ? {} : undefined };
   return findEarlierFailure(source, id) ?? dumpServers(pool.getServers(id.database, endpoint), options);
 }

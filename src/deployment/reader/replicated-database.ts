@@ -19,6 +19,8 @@ import type { ProbeReport } from "#core/connection/server-status";
 import { readUntilSilent } from "#core/connection/timeouts";
 import type { DatabaseName, RowSource, Schemas } from "#core/model/index";
 import { SCHEMAS, SERVER_CONFIG_TABLES } from "#core/model/index";
+import type { ReadFailureKind } from "#core/util/connection-failures";
+import { getReadFailureKind } from "#core/util/connection-failures";
 import { probeServers } from "../probes/probe-servers.ts";
 import { DATAPATH_TABLES, PARENT_COLUMNS } from "../scope/scoped-database.ts";
 import type { DumpResult } from "../state/database-dump.ts";
@@ -283,6 +285,11 @@ export class ReplicatedDatabase implements DatabaseId {
     return this.#client?.session.lastError ?? this.#initialError;
   }
 
+  /** The kind of `lastError`. */
+  get failureKind(): ReadFailureKind {
+    return getReadFailureKind(this.lastError);
+  }
+
   /** The message of `lastError`. */
   get connectionError(): string | null {
     return this.lastError?.message ?? null;
@@ -315,7 +322,14 @@ export class ReplicatedDatabase implements DatabaseId {
     if (status !== undefined && (this.#wasLoaded || !isDatabaseDump(status))) return status;
     const remote = this.#client?.session.remote ?? (this.#client === null ? null : "");
     const probeField = this.#probe === null ? {} : { probe: this.#probe };
-    if (!this.#wasLoaded) return { database, remote, reason: trouble ?? "no response yet", ...probeField };
+    if (!this.#wasLoaded)
+      return {
+        database,
+        remote,
+        kind: this.failureKind,
+        reason: trouble ?? "no response yet",
+        ...probeField,
+      };
     const schema = this.#client?.serverSchemaJson;
     return {
       database,

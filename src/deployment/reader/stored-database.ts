@@ -3,6 +3,7 @@
 import type { OvsdbError } from "ovsdb-client-ts";
 import { ConnectionError } from "ovsdb-client-ts";
 import type { DatabaseName, RowSource, Schemas } from "#core/model/index";
+import type { ReadFailureKind } from "#core/util/connection-failures";
 import type { DumpResult } from "../state/database-dump.ts";
 import { isDatabaseDump } from "../state/database-dump.ts";
 import type { DatabaseId } from "../state/database-id.ts";
@@ -54,6 +55,10 @@ class StoredDatabase extends ReplicatedDatabase {
 
   override get lastError(): OvsdbError | null {
     return isDatabaseDump(this.#dump) ? null : new ConnectionError(this.#dump.reason);
+  }
+
+  override get failureKind(): ReadFailureKind {
+    return isDatabaseDump(this.#dump) ? super.failureKind : this.#dump.kind;
   }
 
   override rows<D extends DatabaseName>(_database: D): RowSource<Schemas[D]> {

@@ -5,6 +5,7 @@ import type { ProbeReport, ServerState } from "#core/connection/server-status";
 import type { DatabaseName } from "#core/model/index";
 import { DATABASE_LABELS } from "#core/model/index";
 import { is, requireArguments } from "#core/util/arguments";
+import type { ReadFailureKind } from "#core/util/connection-failures";
 import type { DatabaseSelection } from "./table-selection.ts";
 import { applyRowSelection } from "./table-selection.ts";
 
@@ -41,6 +42,9 @@ export interface DumpFailure {
   readonly database: DatabaseName;
   /** null if no remote is configured. */
   readonly remote: string | null;
+  /** The cause. Programs should test this value instead of `reason`. */
+  readonly kind: ReadFailureKind;
+  /** The cause as text for display. */
   readonly reason: string;
   readonly probe?: ProbeReport;
 }
@@ -59,16 +63,17 @@ export function isDatabaseDump(dumpResult: DumpResult): dumpResult is DatabaseDu
   return false;
 }
 
+/** The text for the kind `absent`. */
 export const ABSENT_REASON = "not in these files";
 
 /** Stands for a database that a set of database files does not include. */
 export function createAbsentDatabase(database: DatabaseName): DumpFailure {
-  return { database, remote: null, reason: ABSENT_REASON };
+  return { database, remote: null, kind: "absent", reason: ABSENT_REASON };
 }
 
 /** Checks whether a database is only missing from a set of files. Unlike an unreachable one, it may be working. */
 export function isAbsentDatabase(dump: DumpResult): boolean {
-  return !isDatabaseDump(dump) && dump.reason === ABSENT_REASON;
+  return !isDatabaseDump(dump) && dump.kind === "absent";
 }
 
 /** Formats the database name, the remote and the error for display. */

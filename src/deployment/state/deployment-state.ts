@@ -405,7 +405,7 @@ export const listUnavailableDatabases = memoizeByIdentity(
       all.flatMap((dump) =>
         isDatabaseDump(dump)
           ? []
-          : { zone, database: dump.database, remote: dump.remote, reason: dump.reason },
+          : { zone, database: dump.database, remote: dump.remote, kind: dump.kind, reason: dump.reason },
       );
     return [
       ...reasonsOf(null, [dumps.icNb, dumps.icSb]),
@@ -413,7 +413,12 @@ export const listUnavailableDatabases = memoizeByIdentity(
         if (zone.kind === "ignored") return [];
         if (zone.kind !== "peer") return reasonsOf(zone.name, [zone.dumps.nb, zone.dumps.sb]);
         if (dumps.zones.length > 0) return [];
-        const failure = { zone: zone.name, remote: null, reason: "no NB or SB remote configured" };
+        const failure = {
+          zone: zone.name,
+          remote: null,
+          kind: "unreachable",
+          reason: "no NB or SB remote configured",
+        } as const;
         return (["nb", "sb"] as const).map((database) => ({ ...failure, database }));
       }),
     ];

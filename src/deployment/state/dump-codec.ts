@@ -20,6 +20,7 @@ import { ProblemError } from "#core/util/problem";
 import type { DeploymentLiveness, ZoneLiveness } from "../liveness/liveness.ts";
 import type { DatabaseDump, DumpResult } from "./database-dump.ts";
 import { isDatabaseDump } from "./database-dump.ts";
+import { decodeReadFailureKind } from "./stored-failures.ts";
 
 /**
  * Thrown when a snapshot file is invalid or cannot be read. The code is `invalid-snapshot`.
@@ -54,8 +55,10 @@ export function decodeDumpResult(json: JsonValue | undefined): DumpResult {
   ];
   const probe = decodeProbeReport(getJsonMember(json, "probe"));
   const known = probe === undefined ? {} : { probe };
-  if (typeof reason === "string")
-    return { database, reason, remote: typeof remote === "string" ? remote : null, ...known };
+  if (typeof reason === "string") {
+    const kind = decodeReadFailureKind(getJsonMember(json, "kind"), reason);
+    return { database, kind, reason, remote: typeof remote === "string" ? remote : null, ...known };
+  }
   const [schema, tables] = [getJsonMember(json, "schema"), getJsonMember(json, "tables")];
   if (
     typeof remote !== "string" ||

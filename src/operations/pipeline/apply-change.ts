@@ -316,7 +316,8 @@ function computePlanDigest(
     steps.map(({ edit, rows }) => [edit.database, edit.zone, rows.map(getRowSignature)]),
     domainJoins.map(omitSubjects),
     connections,
-    impact,
+    // The text names the gateway. A saved plan has the same digest with and without the member.
+    impact.map(({ gateway: _gateway, ...entry }) => entry),
     paths.map(({ effect, sets }) => [effect, sets]),
     errors.map(({ zone, code, text }) => [zone, code ?? text]),
   ]);

@@ -4,7 +4,7 @@
 import type { JsonObject, JsonValue, OvsSchema, Session } from "ovsdb-client-ts";
 import { OvsdbError } from "ovsdb-client-ts";
 import { isJsonObject } from "ovsdb-client-ts/internal";
-import { getErrorCode } from "#core/connection/client-errors";
+import { getErrorCode, wrapClientError } from "#core/connection/client-errors";
 import { checkForSplit } from "#core/connection/cluster-guard";
 import type { ConnectionLimits } from "#core/connection/connection-pool";
 import { withPool } from "#core/connection/connection-pool";
@@ -16,7 +16,6 @@ import type { PermissionRow } from "#core/model/rbac/index";
 import { OWNER_COLUMN, RBAC_POLICIES, ZONE_ROLE } from "#core/model/rbac/index";
 import { RBAC_ENABLED_OPTION, RBAC_LISTENER_KEY } from "#core/schema/keys/index";
 import { is } from "#core/util/arguments";
-import { getConnectionErrorCode } from "#core/util/connection-failures";
 import { toPrintable } from "#core/util/printable";
 import { getErrorHints, ProblemError } from "#core/util/problem";
 import { requireSchema } from "./schema-file.ts";
@@ -158,10 +157,7 @@ export class IcDatabase {
         const client = await servers.findClient(servers.connections.length > 1 ? isLeader : isConnected, {
           timeout,
         });
-        if (client === null)
-          throw new ProblemError(servers.describeFailure(), {
-            code: getConnectionErrorCode(servers.describeFailure()),
-          });
+        if (client === null) throw wrapClientError(servers.createFailure());
         const { session } = client;
         // The server does not answer probes while it converts a large database.
         session.setProbeInterval(0);

@@ -4,15 +4,15 @@ import { randomUUID } from "node:crypto";
 import type { AnyRow, OvsdbClient, OvsSchema, Transaction } from "ovsdb-client-ts";
 import { MemoryDatabase, SchemaError } from "ovsdb-client-ts";
 import { parseConstantSchema } from "ovsdb-client-ts/internal";
-import { wrapClientError } from "#core/connection/client-errors";
+import { wrapReadError } from "#core/connection/client-errors";
 import type { IcDatabaseName } from "#core/model/index";
 import { DATABASE_LABELS, findRecordedSwitchUuid, IC_DATABASES, SCHEMAS } from "#core/model/index";
 import type { CompleteEdit, DatabaseEdit } from "#core/model/tables/database-edit";
 import { is, requireArguments } from "#core/util/arguments";
+import { DatabaseReadError } from "#core/util/connection-failures";
 import { formatCountedNoun } from "#core/util/counted-noun";
 import { requireKnownNames } from "#core/util/known-names";
 import type { Problem } from "#core/util/problem";
-import { ProblemError } from "#core/util/problem";
 import { selectAttached } from "#deployment/scope/select-domains";
 import { describeUnreachable, isDatabaseDump } from "#deployment/state/database-dump";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
@@ -179,7 +179,7 @@ async function openTarget(
   pool.closedSignal.throwIfAborted();
   const dump = session.live.replicas.find(database, null).dumpResult;
   if (!isDatabaseDump(dump))
-    throw new ProblemError(`cannot read ${describeUnreachable(dump)}`, { code: "unreachable" });
+    throw new DatabaseReadError(`cannot read ${describeUnreachable(dump)}`, dump.kind);
   const description = mergeSchemas(database, dump);
   const server = pool.getServers(database, { ...session.endpoints[database], remotes: dump.remote });
   const client = pool.createClient(server, description, { retry: true });
@@ -191,7 +191,7 @@ async function openTarget(
     await pool.read(client.session, timeout, (limits) => replica.synced(limits));
   } catch (error) {
     pool.closedSignal.throwIfAborted();
-    throw wrapClientError(error, `cannot read ${SCHEMAS[database].name}`);
+    throw wrapReadError(error, SCHEMAS[database].name);
   }
   return { description, replica, server: parseConstantSchema(dump.schema) };
 }
@@ -218,7 +218,7 @@ async function planDatabase(
   const { database } = saved;
   const { description, replica, server } = target;
   const keepUuids = await supportsClientUuids(target, session.timeout).catch((error: unknown) => {
-    throw wrapClientError(error, `cannot read ${SCHEMAS[database].name}`);
+    throw wrapReadError(error, SCHEMAS[database].name);
   });
   const isWanted = (table: string) => only === undefined || only.includes(getSelectingTable(table));
   const access = isWanted("Connection") ? planAccess(saved, replica, server) : NO_ACCESS_CHANGES;

@@ -7,7 +7,7 @@ import type { DatabaseEndpoint, DeploymentEndpoints } from "#core/connection/end
 import { createUnconfiguredZoneError } from "#core/connection/endpoints";
 import { readZoneName } from "#core/connection/zone-name";
 import type { Clock } from "#core/util/clock";
-import { getConnectionErrorCode } from "#core/util/connection-failures";
+import { getConnectionErrorCode, getReadFailureKind } from "#core/util/connection-failures";
 import { requireKnownNames } from "#core/util/known-names";
 import { ProblemError } from "#core/util/problem";
 import { readRegisteredZones } from "#deployment/reader/index";
@@ -80,7 +80,7 @@ export async function buildWaitConditions(
         throw (
           (await findDatabaseError(pool.getServers("icSb", endpoints.icSb), timeout)) ??
           new ProblemError(`cannot list the zones: ${error.message}`, {
-            code: getConnectionErrorCode(error.message),
+            code: getConnectionErrorCode(getReadFailureKind(error)),
             cause: error,
           })
         );

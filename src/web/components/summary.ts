@@ -82,11 +82,9 @@ function renderCause({ topology }: TopologyIndex, cause: TopologyCause): HTMLEle
     finding && renderLink({ view: "findings", code: finding.code }, finding.code),
   ];
   // An unreadable database gets its own style: the state is only unknown, but it is as urgent as a failure.
-  const isUnreadable =
-    state === "unknown" && topology.unavailable.some(({ reason }) => text.includes(reason));
   return h(
     "li",
-    { class: `cause ${isUnreadable ? "unreadable" : state}` },
+    { class: `cause ${cause.isUnreadable ? "unreadable" : state}` },
     icon(HEALTH_ICONS[state], state),
     h("p", {}, text),
     h("small", {}, ...details.flatMap((detail) => (detail ? h("span", {}, detail) : []))),

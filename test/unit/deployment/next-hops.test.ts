@@ -14,7 +14,7 @@ import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import { addOtherTenantPort, noChange } from "../analysis/doctor/cases/mutations.ts";
 import { createDeploymentWithVms } from "../analysis/trace/fixtures.ts";
 
-const UNREAD = { database: "icSb", remote: null, reason: "connection refused" } as const;
+const UNREAD = { database: "icSb", remote: null, kind: "unreachable", reason: "connection refused" } as const;
 
 type OmitDumps = (dumps: DeploymentDumps) => DeploymentDumps;
 const withoutIcSb: OmitDumps = (dumps) => ({ ...dumps, icSb: UNREAD });

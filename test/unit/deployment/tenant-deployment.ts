@@ -132,7 +132,12 @@ function buildDump(database: DatabaseName, tables: readonly [string, AnyColumns[
 }
 
 function toUnreachable(database: DatabaseName): DumpResult {
-  return { database, remote: "unix:missing.sock", reason: "connection refused" };
+  return {
+    database,
+    remote: "unix:missing.sock",
+    kind: "unreachable" as const,
+    reason: "connection refused",
+  };
 }
 
 /** Returns the words after the first word of each command that starts with `name`. */

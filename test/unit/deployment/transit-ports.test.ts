@@ -204,6 +204,11 @@ test.each([
   ["missing", undefined],
 ])("without IC-SB, the owner of port %s is %s according to NB", (port, zone) => {
   const { dumps } = buildFixture(...[connectToTransitRouter]);
-  const icSb = { database: "icSb", remote: "unix:ic-sb.sock", reason: "connection refused" } as const;
+  const icSb = {
+    database: "icSb",
+    remote: "unix:ic-sb.sock",
+    kind: "unreachable",
+    reason: "connection refused",
+  } as const;
   expect(findPortOwner(new DeploymentState({ ...dumps, icSb }).withOptionalIc(), port)?.name).toBe(zone);
 });

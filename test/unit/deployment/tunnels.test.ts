@@ -234,7 +234,12 @@ test.each<[string, FixtureMutation[], string, Partial<TunnelQuery>?]>([
   expect(summarize(buildDumps(mutations), query)).toBe(expected);
 });
 
-const UNREAD = { database: "icSb", remote: "unix:db.sock", reason: "connection refused" } as const;
+const UNREAD = {
+  database: "icSb",
+  remote: "unix:db.sock",
+  kind: "unreachable",
+  reason: "connection refused",
+} as const;
 
 const withoutZone = (dumps: DeploymentDumps, name: string): DeploymentDumps => ({
   ...dumps,

@@ -20,12 +20,12 @@ export {
   ZERO_UUID,
 } from "../schema/atom.ts";
 export { includeUndeclaredColumns, parseConstantSchema } from "../schema/schema.ts";
-export { isWrongDatabase } from "../session/server-check.ts";
 export { Session } from "../session/session.ts";
 export { onAbort } from "../support/abort.ts";
 export type { RequiredRule, Rule, Rules, Shape } from "../support/arguments.ts";
 export { findArgumentError, is } from "../support/arguments.ts";
 export { formatDuration } from "../support/clock.ts";
+export { combineErrorKinds } from "../support/errors.ts";
 export { findClosestMatch } from "../support/nearest.ts";
 export {
   BoundedBuffer,

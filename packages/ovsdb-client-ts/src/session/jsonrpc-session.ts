@@ -16,7 +16,12 @@ import { Connection } from "../jsonrpc/connection.ts";
 import type { JsonValue } from "../jsonrpc/json.ts";
 import { monotonicNow, startTimer } from "../support/clock.ts";
 import type { OvsdbError } from "../support/errors.ts";
-import { asConnectionError, ConnectionError, UnsuitableServerError } from "../support/errors.ts";
+import {
+  asConnectionError,
+  ConnectionError,
+  combineErrorKinds,
+  UnsuitableServerError,
+} from "../support/errors.ts";
 import type { ByteStream } from "../transport/byte-stream.ts";
 import { closeStream, waitForClosingStreams } from "../transport/byte-stream.ts";
 import { connect } from "../transport/connect.ts";
@@ -29,6 +34,7 @@ import { Attempt } from "./attempt.ts";
 import { createMessageLogger } from "./message-logger.ts";
 import { clampProbeInterval, Reconnect } from "./reconnect.ts";
 import { RemoteQueue } from "./remote-queue.ts";
+import type { ServerRejection } from "./server-check.ts";
 import type { Log, LogModule, SessionOptions } from "./types.ts";
 
 /** Default inactivity probe interval. Unix sockets need no probe because the kernel detects a dead peer. */
@@ -148,13 +154,13 @@ export class JsonrpcSession {
   }
 
   /** Closes the connection to an unsuitable server and moves to the next remote. */
-  reject(connection: Connection, reason: string): void {
+  reject(connection: Connection, { reason, kind }: ServerRejection): void {
     const attempt = this.#findAttempt(connection);
     if (attempt === undefined) return;
     const { remote } = connection;
     this.#logAttempt(attempt, "ovsdb_cs", `${reason}; trying another server`);
     this.#reconnect.allowImmediateReconnect(monotonicNow());
-    connection.close(new UnsuitableServerError(`${remote}: ${reason}`, { remote, reason }));
+    connection.close(new UnsuitableServerError(`${remote}: ${reason}`, { remote, reason, kind }));
   }
 
   get #attempts(): Attempt[] {
@@ -482,6 +488,7 @@ function combineFailures(failures: readonly ConnectionError[]): ConnectionError 
   return new ConnectionError(message, {
     remote,
     reason: last.reason,
+    kind: combineErrorKinds(failures.map(({ kind }) => kind)),
     cause: last,
   });
 }

@@ -1,6 +1,7 @@
 /** Uses a server's `_Server.Database` table (ovsdb-server(5)) to decide whether the server is suitable. */
 import type { JsonValue } from "../jsonrpc/json.ts";
 import { isJsonArray, isJsonObject } from "../jsonrpc/json.ts";
+import type { ConnectionErrorKind } from "../support/errors.ts";
 
 /** A row of `_Server.Database`. Columns that the server does not report are null. */
 export interface DatabaseStatus {
@@ -35,8 +36,14 @@ export interface ServerRequirements {
   readonly minIndexes: ReadonlyMap<string, number | bigint>;
 }
 
+/** Why a server is not suitable. */
+export interface ServerRejection {
+  readonly reason: string;
+  readonly kind: ConnectionErrorKind;
+}
+
 /** The database's status if the server is suitable. Otherwise, the reason that the server was rejected. */
-export type ServerCheckResult = { readonly status: DatabaseStatus } | { readonly reason: string };
+export type ServerCheckResult = { readonly status: DatabaseStatus } | ServerRejection;
 
 /**
  * Checks a server's `Database` rows against the requirements.
@@ -58,39 +65,28 @@ export function checkServer(
       requirements.clusterId === null || cid === requirements.clusterId || model === "relay",
   );
   if (status === undefined) {
-    const reason =
-      named.length > 0
-        ? `database ${requirements.database} of cluster ${requirements.clusterId} not found on this server`
-        : formatMissingDatabase(
-            requirements.database,
-            all.map((row) => row.name),
-          );
-    return { reason };
+    const names = all.map((row) => row.name);
+    if (named.length === 0) return describeMissingDatabase(requirements.database, names);
+    const reason = `database ${requirements.database} of cluster ${requirements.clusterId} not found on this server`;
+    return { reason, kind: "other" };
   }
+  // A lock taken on a relay is local to that relay and has no effect on the upstream server.
+  if (status.model === "relay" && !requirements.allowRelays)
+    return { reason: "relay database server cannot be a leader", kind: "relay" };
   const reason = findRejectionReason(status, requirements);
-  return reason === null ? { status } : { reason };
+  return reason === null ? { status } : { reason, kind: "other" };
 }
 
-/**
- * Checks whether every server in a connection error has other databases than the requested one.
- * @example isWrongDatabase("tcp:10.0.0.1:6646: server has no database OVN_IC_Northbound (available: OVN_IC_Southbound)"); // true
- */
-export function isWrongDatabase(message: string): boolean {
-  return message.split("; ").every((part) => /server has no database \S+ \(available: (?!none\))/.test(part));
-}
-
-/** Formats the error message for a missing database. The message lists the available databases. */
-export function formatMissingDatabase(database: string, names: readonly string[]): string {
+/** Rejects a server that lacks a database. A server without any database may still be starting. */
+export function describeMissingDatabase(database: string, names: readonly string[]): ServerRejection {
   const others = names.filter((name) => name !== "_Server").sort();
   const have = others.length === 0 ? "available: none" : `available: ${others.join(", ")}`;
-  return `server has no database ${database} (${have})`;
+  const kind = others.length === 0 ? "other" : "wrong-database";
+  return { reason: `server has no database ${database} (${have})`, kind };
 }
 
 function findRejectionReason(status: DatabaseStatus, requirements: ServerRequirements): string | null {
   if (status.model === "clustered") return findClusterRejectionReason(status, requirements);
-  // A lock taken on a relay is local to that relay and has no effect on the upstream server.
-  if (status.model === "relay" && !requirements.allowRelays)
-    return "relay database server cannot be a leader";
   if (!status.connected && !requirements.allowDisconnected) {
     const what =
       status.model === "relay" ? "relay is not connected to its source" : "storage is not connected";

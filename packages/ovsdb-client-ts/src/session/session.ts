@@ -35,7 +35,7 @@ import { JsonrpcSession } from "./jsonrpc-session.ts";
 import type { Lock } from "./locks.ts";
 import { LockManager } from "./locks.ts";
 import type { DatabaseStatus } from "./server-check.ts";
-import { checkServer, formatMissingDatabase } from "./server-check.ts";
+import { checkServer, describeMissingDatabase } from "./server-check.ts";
 import type { ServerStatusHandlers } from "./server-status-monitor.ts";
 import { ServerStatusMonitor } from "./server-status-monitor.ts";
 import type {
@@ -319,7 +319,7 @@ export class Session {
       changed: this.#delayLeader(connection, (rows) => this.#checkServer(connection, monitor, rows)),
       unsupported: (databases) => {
         if (!databases.includes(this.database))
-          return this.#jsonrpc.reject(connection, formatMissingDatabase(this.database, databases));
+          return this.#jsonrpc.reject(connection, describeMissingDatabase(this.database, databases));
         this.#select(connection, monitor);
         this.#setUp();
       },
@@ -377,7 +377,7 @@ export class Session {
       minIndexes: this.#minIndexes,
     });
     if ("reason" in checkResult) {
-      this.#jsonrpc.reject(connection, checkResult.reason);
+      this.#jsonrpc.reject(connection, checkResult);
       return;
     }
     this.#select(connection, monitor);
@@ -399,7 +399,7 @@ export class Session {
     this.#customCheck(this.remote ?? "")
       .then((reason) => {
         if (this.#connection !== connection) return;
-        if (reason !== null) return this.#jsonrpc.reject(connection, reason);
+        if (reason !== null) return this.#jsonrpc.reject(connection, { reason, kind: "other" });
         this.#customCheckState = "passed";
         this.#setUp();
       })

@@ -26,7 +26,19 @@ export class OvsdbError extends Error {
   }
 }
 
+/**
+ * The cause of a `ConnectionError`. A retry can help only with `other`.
+ *
+ * - `socket-denied`: the permissions of a Unix socket or its directory do not allow the connection
+ * - `wrong-database`: the server has other databases, but not the requested one
+ * - `relay`: the server is a relay, and the client does not allow relays
+ * - `other`: any other cause
+ */
+export type ConnectionErrorKind = "socket-denied" | "wrong-database" | "relay" | "other";
+
 export interface ConnectionErrorOptions extends OvsdbErrorOptions {
+  /** Default: the kind of `cause` if that is a `ConnectionError`, and otherwise `other`. */
+  kind?: ConnectionErrorKind;
   remote?: string | null;
   reason?: string;
 }
@@ -53,6 +65,8 @@ function escapeControlCharacter(character: string): string {
  */
 export class ConnectionError extends OvsdbError {
   override readonly name: string = "ConnectionError";
+  /** The cause. Programs should test this value instead of `reason`. */
+  readonly kind: ConnectionErrorKind;
   readonly remote: string | null;
   readonly reason: string;
 
@@ -60,7 +74,19 @@ export class ConnectionError extends OvsdbError {
     super("connection", sanitizeMessage(message), options);
     this.remote = options.remote ?? null;
     this.reason = sanitizeMessage(options.reason ?? message);
+    this.kind = options.kind ?? (options.cause instanceof ConnectionError ? options.cause.kind : "other");
   }
+}
+
+/**
+ * Returns the kind of a failure to use any of several servers. A denied socket takes precedence, because that server
+ * may be working. Any other kind must apply to all servers.
+ * @example combineErrorKinds(["wrong-database", "other"]); // "other"
+ */
+export function combineErrorKinds(kinds: readonly ConnectionErrorKind[]): ConnectionErrorKind {
+  if (kinds.includes("socket-denied")) return "socket-denied";
+  const [first = "other"] = kinds;
+  return kinds.every((kind) => kind === first) ? first : "other";
 }
 
 export interface ProtocolErrorOptions extends OvsdbErrorOptions {

@@ -225,5 +225,7 @@ function toConnectionError(remote: string, error: Error): ConnectionError {
   // error.
   const last: unknown = error instanceof AggregateError ? error.errors.at(-1) : error;
   const reason = describeSocketError(last instanceof Error ? last : error);
-  return new ConnectionError(`${remote}: ${reason}`, { remote, reason, cause: error });
+  const isDenied = remote.startsWith("unix:") && "code" in error && error.code === "EACCES";
+  const kind = isDenied ? "socket-denied" : "other";
+  return new ConnectionError(`${remote}: ${reason}`, { remote, reason, kind, cause: error });
 }

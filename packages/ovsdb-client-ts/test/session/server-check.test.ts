@@ -295,7 +295,16 @@ describe("checkServer", () => {
   ])("%s", (_, status, requirements, reason) => {
     const verdict = checkServer([{ ...good, ...status }], { ...wanted, ...requirements });
     if (reason === null) expect(verdict).toEqual({ status: { ...good, ...status } });
-    else expect(verdict).toEqual({ reason: expect.stringMatching(reason) });
+    else expect(verdict).toMatchObject({ reason: expect.stringMatching(reason) });
+  });
+
+  test.each([
+    [{ model: "relay" }, "relay"],
+    [{ name: "A" }, "wrong-database"],
+    [{ name: "_Server" }, "other"],
+    [{ connected: false }, "other"],
+  ])("a server with %j is rejected with the kind %s", (status, kind) => {
+    expect(checkServer([{ ...good, ...status }], wanted)).toMatchObject({ kind });
   });
 });
 

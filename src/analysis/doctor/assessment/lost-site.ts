@@ -1,8 +1,8 @@
 /** The next step for a zone that has stopped responding as a whole. */
-import { getConnectionErrorCode, isSocketAccessDenied } from "#core/util/connection-failures";
 import type { Fix } from "#core/util/problem";
 import { suggestArgv } from "#core/util/suggested-commands";
-import { ABSENT_REASON, isDatabaseDump } from "#deployment/state/database-dump";
+import type { DumpFailure } from "#deployment/state/database-dump";
+import { isDatabaseDump } from "#deployment/state/database-dump";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { DoctorCheck } from "../model/check.ts";
 import type { DoctorFinding } from "../model/doctor-finding.ts";
@@ -35,21 +35,15 @@ export function referToLostSite(
   return { ...finding, fix: [drain, ...finding.fix.filter(({ isInspection }) => isInspection)] };
 }
 
-/** Checks whether the reason for an unread database is that no server responded, as after the loss of a site. */
-export function isSilence(reason: string): boolean {
-  return (
-    !reason.endsWith(ABSENT_REASON) &&
-    !isSocketAccessDenied(reason) &&
-    getConnectionErrorCode(reason) === "unreachable"
-  );
+/** Checks whether the servers of an unread database may be down, as after the loss of a site. */
+export function isSilence({ kind }: Pick<DumpFailure, "kind">): boolean {
+  return kind === "unreachable";
 }
 
 function isSilent(deployment: DeploymentState, zone: string): boolean {
   const dumps = deployment.findConfiguredZone(zone)?.dumps;
   return (
     dumps !== undefined &&
-    [dumps.nb, dumps.sb].every(
-      (dump) => !isDatabaseDump(dump) && dump.remote !== null && isSilence(dump.reason),
-    )
+    [dumps.nb, dumps.sb].every((dump) => !isDatabaseDump(dump) && dump.remote !== null && isSilence(dump))
   );
 }

@@ -46,7 +46,18 @@ export async function readPlan(path: string, command: string): Promise<ApprovedP
     isObjectList(errors);
   if (!isValid) throw invalid;
   // The cast is safe because all other values are only compared with those of the new plan.
-  return plan as unknown as ApprovedPlan;
+  return { ...plan, impact: impact.map(addGateway) } as unknown as ApprovedPlan;
+}
+
+/**
+ * Completes an impact that names its gateway only in its text, which version 1 allows. The pattern matches the texts
+ * in such files, and must not follow changes to `summarizeImpact`.
+ */
+function addGateway(impact: Record<string, unknown>): Record<string, unknown> {
+  if (impact.kind !== "gateway" || impact.gateway !== undefined) return impact;
+  const description = String(impact.text).slice(`${impact.zone} `.length);
+  const gateway = /^(?:binds \S+ ports? to|unbinds \S+ ports? from) gateway (.*)$/s.exec(description)?.[1];
+  return { ...impact, gateway };
 }
 
 function isObjectList(value: unknown): value is Record<string, unknown>[] {

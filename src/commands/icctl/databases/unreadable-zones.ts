@@ -7,13 +7,14 @@ import { toPrintable } from "#core/util/printable";
 import { suggestCommand } from "#core/util/suggested-commands";
 import { formatNameList } from "#core/util/summarize-names";
 import { IGNORED_ZONE_REASONS } from "#deployment/scope/ignored-zones";
-import { ABSENT_REASON, isAbsentDatabase, isDatabaseDump } from "#deployment/state/database-dump";
+import type { DumpFailure } from "#deployment/state/database-dump";
+import { isAbsentDatabase, isDatabaseDump } from "#deployment/state/database-dump";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
 
 /** The databases to report. The IC databases are optional, because some commands report them in their result. */
 type ReportedDumps = Pick<DeploymentDumps, "zones"> & Partial<DeploymentDumps>;
 
-interface ReadFailure {
+interface ReadFailure extends Pick<DumpFailure, "kind"> {
   /** The database's name in messages, such as `the NB of zone az1`. */
   readonly name: string;
   readonly reason: string;
@@ -28,7 +29,7 @@ export function listUnreadableZoneDatabases({ zones }: ReportedDumps): ReadFailu
     [nb, sb].flatMap((dump) => {
       if (ignored || isDatabaseDump(dump) || (dump.remote === null && !isAbsentDatabase(dump))) return [];
       const zone = name === null ? "the local zone" : `zone ${name}`;
-      return { name: `the ${dump.database.toUpperCase()} of ${zone}`, reason: dump.reason };
+      return { name: `the ${dump.database.toUpperCase()} of ${zone}`, kind: dump.kind, reason: dump.reason };
     }),
   );
 }
@@ -44,7 +45,7 @@ export function describeReadFailures(failures: readonly ReadFailure[]): string[]
   return [...groupByKeys(failures, ({ reason }) => [splitCommandError(reason).error])].map(
     ([error, group]) => {
       const names = formatNameList([...new Set(group.map(({ name }) => name))]);
-      if (error === ABSENT_REASON) return `${ABSENT_REASON}: ${names}`;
+      if (group.every(({ kind }) => kind === "absent")) return `${error}: ${names}`;
       return `cannot read ${names}: ${group.length === 1 ? group[0]?.reason : error}`;
     },
   );
@@ -55,7 +56,7 @@ const MAX_LISTED_ZONE_ERRORS = 2;
 /** Returns the errors of the unreadable databases. A long list is truncated. */
 export function listUnreadableMessages(dumps: ReportedDumps): string[] {
   const ic = Object.entries({ "IC-NB": dumps.icNb, "IC-SB": dumps.icSb }).flatMap(([name, dump]) =>
-    dump === undefined || isDatabaseDump(dump) ? [] : { name, reason: dump.reason },
+    dump === undefined || isDatabaseDump(dump) ? [] : { name, kind: dump.kind, reason: dump.reason },
   );
   return shortenLines(describeReadFailures([...ic, ...listUnreadableZoneDatabases(dumps)]), {
     maxItems: ic.length + MAX_LISTED_ZONE_ERRORS,

@@ -187,13 +187,11 @@ export function describePeers(peers: readonly string[]): string[] {
 
 /** Returns a clause about the IC databases if one of them is unavailable, and otherwise null. */
 export function describeUnavailableIc(
-  unavailable: readonly Pick<UnavailableDatabase, "zone" | "reason">[],
+  unavailable: readonly Pick<UnavailableDatabase, "zone" | "kind">[],
 ): string | null {
   const missing = unavailable.find(({ zone }) => zone === null);
   if (missing === undefined) return null;
-  return missing.reason === ABSENT_REASON
-    ? `an IC database is ${ABSENT_REASON}`
-    : "cannot read the IC databases";
+  return missing.kind === "absent" ? `an IC database is ${ABSENT_REASON}` : "cannot read the IC databases";
 }
 
 /** Returns the name of a zone's active controller. */

@@ -14,6 +14,7 @@ import { ProblemError } from "#core/util/problem";
 import type { CtlTargets } from "../databases/ctl-target.ts";
 import type { HttpReply } from "./http-client.ts";
 import { httpGet } from "./http-client.ts";
+import { migrateResultMember } from "./migrate-results.ts";
 import type { MonitorSourceOptions } from "./monitor-options.ts";
 import { findGeneratedToken } from "./monitor-token.ts";
 import type { DoctorResults, StatusResults } from "./results.ts";
@@ -124,7 +125,7 @@ function parseResults<Name extends keyof ResultsByCommand>(
 ): ResultsByCommand[Name] {
   let results: unknown;
   try {
-    results = JSON.parse(body);
+    results = JSON.parse(body, migrateResultMember);
   } catch {
     throw new Error(`${INCOMPATIBLE}: the response is not JSON`);
   }

@@ -7,7 +7,7 @@ import { describeRemoteSource } from "#commands/shared/databases/remote-sources"
 import { EMPTY_CONFIG, loadConfig, SYSTEM_CONFIG_PATH } from "#core/connection/config-file";
 import { DEFAULT_SOURCE } from "#core/connection/resolve-endpoints";
 import { DATABASE_LABELS, IC_DATABASES } from "#core/model/index";
-import { isSocketAccessDenied, SOCKET_OWNER_HINT } from "#core/util/connection-failures";
+import { SOCKET_OWNER_HINT } from "#core/util/connection-failures";
 import { isDatabaseDump } from "#deployment/state/database-dump";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { DeploymentOptions } from "../databases/read-deployment.ts";
@@ -21,7 +21,7 @@ export function formatRemoteCheck(
   if (options.from !== undefined) return [];
   const { icNb, icSb, zones } = deployment.dumps;
   const dumps = [icNb, icSb, ...zones.flatMap(({ nb, sb }) => [nb, sb])];
-  if (dumps.some((dump) => !isDatabaseDump(dump) && isSocketAccessDenied(dump.reason)))
+  if (dumps.some((dump) => !isDatabaseDump(dump) && dump.kind === "socket-denied"))
     return [palette.heading(`Next: ${SOCKET_OWNER_HINT}`)];
   const unread = IC_DATABASES.filter((name) => !deployment.isAvailable(name));
   const isForeign = unread.length === 0 && detectForeignIcDatabases(deployment).length > 0;

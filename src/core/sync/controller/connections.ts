@@ -11,8 +11,8 @@ import type {
   TlsOptions,
   Transaction,
 } from "ovsdb-client-ts";
-import { OvsdbClient, ProtocolError, UnsuitableServerError } from "ovsdb-client-ts";
-import { isWrongDatabase, parseRemotes } from "ovsdb-client-ts/internal";
+import { ConnectionError, OvsdbClient, ProtocolError } from "ovsdb-client-ts";
+import { parseRemotes } from "ovsdb-client-ts/internal";
 import { MAX_MESSAGE_BYTES } from "#core/connection/server-connection";
 import { RECONNECT_BACKOFF } from "#core/connection/timeouts";
 import type { DatabaseName, RowSource, Schemas } from "#core/model/index";
@@ -21,7 +21,6 @@ import { icNb } from "#core/schema/ic-nb";
 import { icSb } from "#core/schema/ic-sb";
 import { nb } from "#core/schema/nb";
 import { sb } from "#core/schema/sb";
-import { isSocketAccessDenied } from "#core/util/connection-failures";
 import type { MonitorCondition } from "../plan/index.ts";
 import { listConditionalTables } from "../plan/index.ts";
 import { InitialSyncLock } from "./initial-sync-lock.ts";
@@ -37,11 +36,9 @@ const MIN_ROWS_FOR_SYNC_LOCK = 2000;
  * Checks whether a connection error is permanent. That is the case if this user may not open the socket, or if the
  * peer serves other databases, is not an OVSDB server, or is a relay. A relay does not share its locks.
  */
-function isUnusableServerError(error: OvsdbError | null): boolean {
-  if (error?.cause instanceof ProtocolError || isSocketAccessDenied(error?.message ?? "")) return true;
+export function isUnusableServerError(error: OvsdbError | null): boolean {
   return (
-    error instanceof UnsuitableServerError &&
-    (error.reason.startsWith("relay ") || isWrongDatabase(error.reason))
+    error?.cause instanceof ProtocolError || (error instanceof ConnectionError && error.kind !== "other")
   );
 }
 
@@ -116,6 +113,11 @@ export class DatabaseConnection<S extends OvsSchema> {
   /** Whether every remote leads to an unusable peer. If so, there is no point in waiting for a connection. */
   get allRemotesUnusable(): boolean {
     return this.#unusableRemotes.size >= this.#remoteCount;
+  }
+
+  /** The last connection error since the replica was last complete, or null. */
+  get lastError(): OvsdbError | null {
+    return this.#lastError;
   }
 
   /** The last remote and its connection error; null if the client is connected and has had no error since its last dump. */

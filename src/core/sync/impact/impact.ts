@@ -23,13 +23,8 @@ export interface Impact {
   /** The distinct names of the entries, sorted. */
   readonly items: readonly string[];
   readonly text: string;
-}
-
-/** The key of the gateway in an impact of kind `gateway`. It is a symbol, so that JSON output and digests omit it. */
-const GATEWAY = Symbol("gateway");
-
-interface GatewayImpact extends Impact {
-  readonly [GATEWAY]?: string | undefined;
+  /** For the kind `gateway`, the chassis that the ports are bound to or unbound from. */
+  readonly gateway?: string;
 }
 
 /** Describes a group of entries, given its first entry and the number of distinct names. */
@@ -89,33 +84,19 @@ export function summarizeImpact(diff: ForwardingDiff, after: ForwardingState): I
       );
       return [...groups]
         .sort(([a], [b]) => (a < b ? -1 : 1))
-        .flatMap(([, entries]): GatewayImpact[] => {
+        .flatMap(([, entries]): Impact[] => {
           const [first] = entries;
           if (first === undefined || describe === undefined) return [];
           const items = [...new Set(entries.map(({ name }) => name))].sort();
           const routers = [...new Set(entries.flatMap(({ router }) => router ?? []))].sort();
-          const { zone, transitSwitch = null } = first;
+          const { zone, location, transitSwitch = null } = first;
           const text = `${zone} ${describe(first, items.length)}`;
-          const gateway = first.kind === "gateway" && { [GATEWAY]: first.location };
+          const gateway = first.kind === "gateway" && location !== undefined && { gateway: location };
           return [{ kind: first.kind, effect, zone, transitSwitch, routers, items, text, ...gateway }];
         });
     }),
   );
   return impact.sort((a, b) => (a.zone === b.zone ? 0 : a.zone < b.zone ? -1 : 1));
-}
-
-/**
- * @internal Returns the gateway of an impact of kind `gateway`. A saved plan does not store it, so an impact from a file
- * gets that gateway of `planned` for which `summarizeImpact` would produce it, or undefined if there is none.
- */
-export function findImpactGateway(
-  impact: GatewayImpact,
-  planned: readonly GatewayImpact[],
-): string | undefined {
-  const { zone, effect, items, text } = impact;
-  const describe = effect === "added" || effect === "removed" ? IMPACT_TEXTS.gateway?.[effect] : undefined;
-  const isProduced = (location: string) => text === `${zone} ${describe?.({ location }, items.length)}`;
-  return impact[GATEWAY] ?? planned.flatMap((other) => other[GATEWAY] ?? []).find(isProduced);
 }
 
 /**

@@ -33,6 +33,7 @@ import { isTimeoutReason } from "#core/util/abort-reason";
 import { is, requireArguments } from "#core/util/arguments";
 import type { Clock } from "#core/util/clock";
 import { REAL_CLOCK } from "#core/util/clock";
+import { getReadFailureKind } from "#core/util/connection-failures";
 import { toPrintable } from "#core/util/printable";
 import { ProblemError } from "#core/util/problem";
 import { FindingTracker } from "../controller/finding-tracker.ts";
@@ -307,7 +308,7 @@ class SyncPass {
     try {
       const { code, ...outcome } = await this.#waitForOutcome(controller, deadline.signal, work);
       const result = this.#buildResult(controller, outcome);
-      if (code !== undefined) throw new SyncError(result, { code });
+      if (code !== undefined) throw new SyncError(result, { code, ...findDeniedSocket(controller) });
       return result;
     } finally {
       cancelNotice();
@@ -383,6 +384,13 @@ export function isRelayWarning(level: LogLevel, module: LogModule): boolean {
 export function reportUnavailableDatabases(controller: Controller, report: (text: string) => void): void {
   const names = controller.listUnavailableDatabases();
   if (names.length > 0) report(`waiting for ${names.join("; ")}`);
+}
+
+/** Returns the error of a socket that this user may not open, as the cause of a failed pass. */
+function findDeniedSocket({ connections }: Controller): ErrorOptions {
+  const errors = Object.values(connections).map(({ lastError }) => lastError);
+  const cause = errors.find((error) => getReadFailureKind(error) === "socket-denied");
+  return cause ? { cause } : {};
 }
 
 /** Returns a signal that aborts when all remotes of a database have failed with a permanent error. */

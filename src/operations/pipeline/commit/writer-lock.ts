@@ -160,7 +160,7 @@ async function findLeader(servers: DatabaseServers, limit: number, signal?: Abor
     await interruptibleSleep(LEADER_POLL_INTERVAL_MS, signal);
   } while (performance.now() < deadline);
   signal?.throwIfAborted();
-  throw describeMissingLeader(servers.describeFailure());
+  throw describeMissingLeader(servers.createFailure().message);
 }
 
 /** Waits for a lock that another client holds, and then notifies the clients that are still waiting. */

@@ -3,7 +3,6 @@
  * with each port that a platform adds to a transit switch or deletes.
  */
 
-import { findImpactGateway } from "#core/sync/impact/impact";
 import type { RowDescription } from "#core/sync/plan/index";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { getTable } from "#deployment/state/deployment-state";
@@ -27,10 +26,8 @@ export function matchesApprovedPlan(
       steps.flatMap(({ rows }) =>
         rows.filter(hasRow).map((row) => [row.uuid, getRowSignature(redactRow(row))]),
       ),
-      impact.flatMap((entry): unknown[] => {
-        const { kind, effect, zone, items, text } = entry;
+      impact.flatMap(({ kind, effect, zone, items, text, gateway }): unknown[] => {
         if (kind !== "gateway") return [text, items];
-        const gateway = findImpactGateway(entry, plan.impact);
         return items.filter((port) => hasPort(zone, port)).map((port) => [effect, port, gateway]);
       }),
       // The moved paths follow from the moved ports, and include those from new routers on the same switch.

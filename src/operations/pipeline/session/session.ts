@@ -15,7 +15,7 @@ import { DATABASE_LABELS, IC_DATABASES, SCHEMAS } from "#core/model/index";
 import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import { copyDatabase } from "#core/sync/simulation/index";
 import { is, requireArguments } from "#core/util/arguments";
-import { getConnectionErrorCode } from "#core/util/connection-failures";
+import { DatabaseReadError } from "#core/util/connection-failures";
 import type { Hint } from "#core/util/problem";
 import { ProblemError } from "#core/util/problem";
 import type { DeploymentLiveness } from "#deployment/liveness/liveness";
@@ -432,7 +432,7 @@ export class ChangeSession {
     this.#requireOpen();
     const replicated = this.live.replicas.find(database, zone);
     if (!replicated.isLoaded) {
-      const { lastError: cause } = replicated;
+      const { lastError: cause, failureKind: kind } = replicated;
       const reason = cause?.message ?? `no response within ${this.timeout / 1000} s`;
       const label = zone === null ? null : this.#endpoints.zones[zone]?.name;
       const owner = zone === null ? "" : label == null ? " of the local zone" : ` of zone ${label}`;
@@ -440,10 +440,9 @@ export class ChangeSession {
         this.#stored === undefined
           ? `cannot read ${SCHEMAS[database].name}`
           : `the stored rows lack ${DATABASE_LABELS[database]}`;
-      throw new ProblemError(`${failure}${owner}: ${reason}`, {
-        code: cause === null ? "timeout" : getConnectionErrorCode(reason),
-        hints: listRemoteHints(findEndpoint(this.#endpoints, replicated), reason),
-        ...(cause && { cause }),
+      throw new DatabaseReadError(`${failure}${owner}: ${reason}`, kind, {
+        hints: listRemoteHints(findEndpoint(this.#endpoints, replicated), kind),
+        ...(cause === null ? { code: "timeout" } : { cause }),
       });
     }
     const rows = replicated.rows(database);

@@ -85,7 +85,7 @@ test("a server without the database is reachable, unlike a missing one, and a re
   expect(servers.connections.map(({ hasSocketError }) => hasSocketError)).toEqual([true, false, false]);
   expect((await servers.findClient(isConnected, LIMITS))?.session.remote).toBe(relay.remote);
   expect(await servers.findClient(isLeader, LIMITS)).toBeNull();
-  expect(servers.describeFailure()).toMatch(
+  expect(servers.createFailure().message).toMatch(
     /No such file.*; .*; .*: relay database server cannot be a leader$/,
   );
   expect([await servers.waitForLog(), await servers.waitForFollowers(null)]).toEqual([null, []]);
@@ -145,7 +145,7 @@ test("an aborted signal ends the wait for a silent server", async () => {
   proxy.stall();
   const servers = createPool().getServers("nb", at(proxy.remote));
   expect(await servers.findClient(isConnected, { ...LIMITS, signal: AbortSignal.abort() })).toBeNull();
-  expect(servers.describeFailure()).toBe(`${proxy.remote}: no response`);
+  expect(servers.createFailure().message).toBe(`${proxy.remote}: no response`);
 });
 
 test("a cluster has one leader and current followers, and a single follower is not a leader", async () => {
@@ -165,7 +165,9 @@ test("a cluster has one leader and current followers, and a single follower is n
   ]);
   expect(await single.findClient(isFollower, LIMITS)).not.toBeNull();
   expect(await single.findClient(isLeader, LIMITS)).toBeNull();
-  expect(single.describeFailure()).toBe(`${followers[0]}: clustered database server is not cluster leader`);
+  expect(single.createFailure().message).toBe(
+    `${followers[0]}: clustered database server is not cluster leader`,
+  );
 });
 
 test("a read is cancelled after a whole timeout without data", async () => {

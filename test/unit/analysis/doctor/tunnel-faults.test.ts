@@ -300,7 +300,12 @@ function buildDumps(row: FaultRow, { slowClock, elapsedMs = 0 }: Variation): Dep
   }
   if (row.withoutPower) fixture.liveness.delete(row.withoutPower);
   const { dumps } = fixture;
-  const fail = (database: "nb" | "sb") => ({ database, remote: "tcp:192.0.2.1:6641", reason: "timeout" });
+  const fail = (database: "nb" | "sb") => ({
+    database,
+    remote: "tcp:192.0.2.1:6641",
+    kind: "unreachable" as const,
+    reason: "timeout",
+  });
   return {
     ...dumps,
     zones: dumps.zones.map((zone) =>

@@ -298,7 +298,10 @@ test.each([
   (unread, suspect) => {
     const { dumps } = combine(CUT)(createDeploymentWithVms());
     const failures = Object.fromEntries(
-      unread.map((database) => [database, { database, remote: "unix:az2", reason: "no server" }]),
+      unread.map((database) => [
+        database,
+        { database, remote: "unix:az2", kind: "unreachable" as const, reason: "no server" },
+      ]),
     );
     const zones = dumps.zones.map((zone, i) => (i === 1 ? { ...zone, ...failures } : zone));
     expect(listObservedFaults(new DeploymentState({ ...dumps, zones }))).toMatchObject([

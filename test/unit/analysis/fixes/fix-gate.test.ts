@@ -159,6 +159,13 @@ test("an undo is printed even if it widens a filter", () => {
   expect(gateFixes(deployment, { severity: "warning", fix })).toEqual(fix);
 });
 
+test("only the member isUndo exempts a command from the gate, and not its condition", () => {
+  const { isUndo: _isUndo, ...unmarked } = undoFix("az1", [allowDefault]);
+  const reworded = { ...undoFix("az1", [allowDefault]), condition: "any wording" };
+  expect(gateFixes(deployment, { severity: "warning", fix: [unmarked] })).not.toContainEqual(unmarked);
+  expect(gateFixes(deployment, { severity: "warning", fix: [reworded] })).toEqual([reworded]);
+});
+
 test("an undo makes each write once, and adds an element before it removes another", () => {
   const remove = changeElement("remove", "Logical_Router_Port", "p", "networks", "10.0.0.1/24");
   const add = changeElement("add", "Logical_Router_Port", "p", "networks", "10.0.9.1/24");

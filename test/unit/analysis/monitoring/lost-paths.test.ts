@@ -63,7 +63,12 @@ test("a path that starts to work during another loss, and then closes, is report
 
 test("a path that closes while its zone cannot be read is reported afterwards", () => {
   const { dumps } = buildTenantFixture(2);
-  const nb = { database: "nb", remote: "unix:nb.sock", reason: "connection refused" } as const;
+  const nb = {
+    database: "nb",
+    remote: "unix:nb.sock",
+    kind: "unreachable",
+    reason: "connection refused",
+  } as const;
   const zones = dumps.zones.map((zone, i) => (i === 0 ? { ...zone, nb } : zone));
   const follower = followLoss().change(new DeploymentState({ ...dumps, zones }));
   expect(follower.advance(TIMEOUT_MS).losses).toEqual([]);

@@ -144,7 +144,7 @@ function buildState(steps: readonly Step[], count = TENANTS, reading: Reading = 
     if (i === 0 || reading === "loaded") return zone;
     return reading === "peer"
       ? []
-      : { ...zone, sb: { database: "sb", remote: null, reason: "timeout" } as const };
+      : { ...zone, sb: { database: "sb", remote: null, kind: "unreachable", reason: "timeout" } as const };
   });
   return new DeploymentState({ ...dumps, zones });
 }

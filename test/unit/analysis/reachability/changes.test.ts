@@ -72,7 +72,12 @@ test.each([
 
 test("the paths of a zone that becomes unreadable are listed once, as unknown", () => {
   const { dumps } = createDeploymentWithVms();
-  const nb = { database: "nb", remote: "unix:nb.sock", reason: "connection refused" } as const;
+  const nb = {
+    database: "nb",
+    remote: "unix:nb.sock",
+    kind: "unreachable",
+    reason: "connection refused",
+  } as const;
   const zones = dumps.zones.map((zone, i) => (i === 1 ? { ...zone, nb } : zone));
   const changes = compareReachability(new DeploymentState(dumps), new DeploymentState({ ...dumps, zones }));
   expect(changes.map((change) => `${formatPaths(change)} ${change.effect}`)).toEqual([

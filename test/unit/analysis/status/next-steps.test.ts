@@ -4,11 +4,9 @@ import { muteFix } from "#analysis/fixes/mute";
 import { undoFix } from "#analysis/fixes/undo";
 import type { DeploymentStatus } from "#analysis/status/health";
 import { findServerHint, isShortCommand, listNextSteps, listRepairSteps } from "#analysis/status/next-steps";
-import { ABSENT_REASON } from "#deployment/state/database-dump";
 import { HEALTHY, withIc, withTenants, withUnreadIc, withZones } from "./status-fixtures.ts";
 
 const RUNNING = "check that the database servers are running";
-const DENIED = "unix:/run/ic.sock: Permission denied";
 const COMMAND = { zone: null, argv: ["true"] };
 const UNDO = undoFix("az1", []);
 
@@ -18,13 +16,13 @@ const fault = (code: string, commands = 1) =>
   ({ state: "failed", code, fix: Array(commands).fill({ ...COMMAND, zone: `z${faultCount++}` }) }) as const;
 
 test.each([
-  ["az1", "Connection refused", RUNNING],
-  [null, "Connection refused", expect.stringContaining("If the IC database files are lost")],
-  [null, ABSENT_REASON, undefined],
-  [null, DENIED, undefined],
-  [null, "server has no database OVN_IC_Northbound (available: OVN_Northbound)", undefined],
-])("a database of zone %s that fails with %j has the right server hint", (zone, reason, hint) => {
-  expect(findServerHint([{ zone, reason }])).toEqual(hint);
+  ["az1", "unreachable", RUNNING],
+  [null, "unreachable", expect.stringContaining("If the IC database files are lost")],
+  [null, "absent", undefined],
+  [null, "socket-denied", undefined],
+  [null, "wrong-database", undefined],
+] as const)("a database of zone %s that fails as %s has the right server hint", (zone, kind, hint) => {
+  expect(findServerHint([{ zone, kind }])).toEqual(hint);
 });
 
 function withIcHint(status: DeploymentStatus): DeploymentStatus {
@@ -34,14 +32,14 @@ function withIcHint(status: DeploymentStatus): DeploymentStatus {
 
 test.each<[string, DeploymentStatus, unknown[]]>([
   ["no fault", HEALTHY, []],
-  ["a hint for both IC databases", withIcHint(withUnreadIc("Connection refused")), ["restore the quorum: 0"]],
+  ["a hint for both IC databases", withIcHint(withUnreadIc("unreachable")), ["restore the quorum: 0"]],
+  ["an unreachable IC database", withUnreadIc("absent", "unreachable"), [expect.stringContaining(RUNNING)]],
   [
-    "an unreachable IC database",
-    withUnreadIc(ABSENT_REASON, "Connection refused"),
-    [expect.stringContaining(RUNNING)],
+    "a denied socket",
+    withUnreadIc("socket-denied"),
+    ["check the remotes, and the permissions of local sockets: 0"],
   ],
-  ["a denied socket", withUnreadIc(DENIED), ["check the remotes, and the permissions of local sockets: 0"]],
-  ["an IC database that is not in the files", withUnreadIc(ABSENT_REASON), []],
+  ["an IC database that is not in the files", withUnreadIc("absent"), []],
   ["a fault of the IC databases", withIc(fault("IC1")), ["for the IC databases (IC1): 1"]],
   [
     "a degraded and a failed zone",

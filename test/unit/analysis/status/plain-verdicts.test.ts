@@ -84,15 +84,15 @@ test("the number of further findings follows a zone's text once", () => {
 });
 
 test.each([
-  [["nb", "sb"], "Connection refused", true],
-  [["nb", "sb"], "unix:/run/db.sock: Permission denied", false],
-  [["sb"], "Connection refused", false],
+  [["nb", "sb"], "unreachable", true],
+  [["nb", "sb"], "socket-denied", false],
+  [["sb"], "unreachable", false],
 ] as const)(
   "if the controller and %j of a zone fail with %j, the fix is that of a lost site: %s",
-  (databases, reason, isLost) => {
+  (databases, kind, isLost) => {
     const { dumps } = createDeploymentWithVms().setLiveness("az2", { controller: UNRESPONSIVE });
     const unreadable = Object.fromEntries(
-      databases.map((name) => [name, { ...buildUnreachable(name), reason }]),
+      databases.map((name) => [name, { ...buildUnreachable(name), kind }]),
     );
     const zones = dumps.zones.map((zone, i) => (i === 1 ? { ...zone, ...unreadable } : zone));
     const { findings } = runChecks(load({ dumps: { ...dumps, zones } }), DOCTOR_CHECKS);

@@ -1,6 +1,7 @@
 /** Builds variants of the status of a healthy deployment, for the functions that only summarize a status. */
 import type { DeploymentStatus, Health, TenantStatus, ZoneStatus } from "#analysis/status/health";
 import { computeStatus } from "#analysis/status/status";
+import type { ReadFailureKind } from "#core/util/connection-failures";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 import { requireValue } from "../fixes/fix-fixtures.ts";
@@ -33,10 +34,11 @@ export const withIc = (health: Partial<Health>): DeploymentStatus => ({
   ic: { ...HEALTHY.ic, ...health },
 });
 
-/** Returns a status in which IC-NB, and optionally IC-SB, could not be read for the given reasons. */
-export function withUnreadIc(...reasons: readonly string[]): DeploymentStatus {
-  const unavailable = reasons.map(
-    (reason, i) => ({ zone: null, database: i === 0 ? "icNb" : "icSb", remote: null, reason }) as const,
+/** Returns a status in which IC-NB, and optionally IC-SB, could not be read. The text is the same for every kind. */
+export function withUnreadIc(...kinds: readonly ReadFailureKind[]): DeploymentStatus {
+  const unavailable = kinds.map(
+    (kind, i) =>
+      ({ zone: null, database: i === 0 ? "icNb" : "icSb", remote: null, kind, reason: "no server" }) as const,
   );
   return { ...withIc({ state: "unknown" }), unavailable };
 }

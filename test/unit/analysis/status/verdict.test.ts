@@ -8,7 +8,6 @@ import {
   summarizeStatus,
   summarizeTenants,
 } from "#analysis/status/verdict";
-import { ABSENT_REASON } from "#deployment/state/database-dump";
 import { requireValue } from "../fixes/fix-fixtures.ts";
 import { HEALTHY, withIc, withTenants, withUnreadIc, withZones } from "./status-fixtures.ts";
 
@@ -65,13 +64,13 @@ test.each<[string, DeploymentStatus]>([
     "az1 has failed; the IC databases are degraded",
     { ...withZones(FAILED, {}), ic: withIc({ state: "degraded" }).ic },
   ],
-  ["Status unknown: cannot read one of the IC databases", withUnreadIc("no server")],
-  ["Status unknown: cannot read the IC databases", withUnreadIc("no server", "no server")],
-  ["Status unknown: the IC-SB database is not in these files", withUnreadIc("no server", ABSENT_REASON)],
-  ["Status unknown: the IC databases are not in these files", withUnreadIc(ABSENT_REASON, ABSENT_REASON)],
+  ["Status unknown: cannot read one of the IC databases", withUnreadIc("unreachable")],
+  ["Status unknown: cannot read the IC databases", withUnreadIc("unreachable", "unreachable")],
+  ["Status unknown: the IC-SB database is not in these files", withUnreadIc("unreachable", "absent")],
+  ["Status unknown: the IC databases are not in these files", withUnreadIc("absent", "absent")],
   [
     "az1 has failed; cannot read one of the IC databases",
-    { ...withUnreadIc("no server"), zones: withZones(FAILED, {}).zones },
+    { ...withUnreadIc("unreachable"), zones: withZones(FAILED, {}).zones },
   ],
   ["1 path is broken, 2 partly broken, 3 unknown", withPaths({ broken: 1, "partly-broken": 2, unknown: 3 })],
   ["1 transit switch has failed: ts1", withTenants(FAILED, { kind: "transit-router" })],
@@ -112,7 +111,7 @@ test.each<[string, string, DeploymentStatus]>([
 test.each<[string, DeploymentStatus]>([
   ["", HEALTHY],
   ["az1 has failed", withZones(FAILED, { mode: "drained" })],
-  ["Status unknown: cannot read one of the IC databases", withUnreadIc("no server")],
+  ["Status unknown: cannot read one of the IC databases", withUnreadIc("unreachable")],
 ])("the summary of the faults is %j", (text, status) => {
   expect(summarizeFaults(status)).toBe(text);
 });

@@ -74,7 +74,12 @@ test("a configured zone that was decommissioned is not listed", () => {
 });
 
 test("without IC-SB, the gateways and the drain are unknown", () => {
-  const icSb = { database: "icSb", remote: "unix:ic-sb.sock", reason: "connection refused" } as const;
+  const icSb = {
+    database: "icSb",
+    remote: "unix:ic-sb.sock",
+    kind: "unreachable",
+    reason: "connection refused",
+  } as const;
   const state = new DeploymentState({ ...buildFixture().dumps, icSb });
   const zones = listZones(state);
   expect(zones).toMatchObject(

@@ -2,6 +2,7 @@
 import { describe, expect, test } from "vitest";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { analyzeReachability } from "#analysis/reachability/index";
+import { toHealth } from "#analysis/status/finding-health";
 import { listCauses } from "#analysis/topology/causes";
 import { nameComponentState } from "#analysis/topology/component-state";
 import { buildDestinations } from "#analysis/topology/destinations";
@@ -152,9 +153,27 @@ describe("the causes", () => {
   });
 
   test("include an unreachable IC database", () => {
-    expect(listCauses(withUnreadIc("no server"), [], [])).toMatchObject([
-      { text: "IC-NB: no server", isMain: true },
+    expect(listCauses(withUnreadIc("unreachable"), [], [])).toMatchObject([
+      { text: "IC-NB: no server", isMain: true, isUnreadable: true },
     ]);
+  });
+
+  test("mark only the zone with an unread database as unreadable, whatever the texts are", () => {
+    const unread = { zone: "az2", database: "nb", remote: null, kind: "unreachable", reason: "not" } as const;
+    const status = { ...withZones(unchecked, { ...unchecked, text: "other" }), unavailable: [unread] };
+    expect(listCauses(status, [], []).map(({ zones, isUnreadable }) => [zones, isUnreadable])).toEqual([
+      [["az1"], undefined],
+      [["az2"], true],
+    ]);
+  });
+
+  test("mark the reason of each unchecked zone, even if it starts with another reason", () => {
+    const status = withZones(unchecked, { ...unchecked, text: `${unchecked.text} yet` });
+    expect(listCauses(status, [], []).map(({ isMain }) => isMain)).toEqual([true, true]);
+  });
+
+  test("the health of a zone has the ID of its finding", () => {
+    expect(toHealth(error).findingId).toBe(error.id);
   });
 
   test("explain the broken and the unknown paths that no finding explains", () => {
@@ -168,15 +187,15 @@ describe("the causes", () => {
   });
 
   test.each([
-    ["text", { text: "third (and 1 more finding)", code: "IC0404" }, "third"],
-    ["code", { text: "combined", code: "IC0404" }, "second"],
+    ["ID", { text: "first", findingId: "3", code: "IC0404" }, "third"],
+    ["code", { text: "third", findingId: "4", code: "IC0404" }, "second"],
     ["state", { text: "combined" }, "first"],
   ])("mark the finding that has the %s of a failed zone", (_, health, expected) => {
     const { paths: _paths, ...finding } = error;
     const findings = [
       { ...finding, text: "first" },
       { ...finding, text: "second", code: "IC0404" as const },
-      { ...finding, text: "third" },
+      { ...finding, id: "3", text: "third" },
     ];
     const causes = listCauses(withZones({ state: "failed", ...health }), findings, []);
     expect(causes.filter(({ isMain }) => isMain).map(({ text }) => text)).toEqual([expected]);

@@ -91,7 +91,7 @@ test("lists unavailable databases and omits the results that depend on them", ()
   const { dumps } = new DeploymentFixture();
   const [az1, az2] = dumps.zones;
   if (az1 === undefined || az2 === undefined) throw new Error("expected two zones");
-  const away = { database: "nb", remote: null, reason: "no server" } as const;
+  const away = { database: "nb", remote: null, kind: "unreachable", reason: "no server" } as const;
   const { zones, routes, unavailable, transits, verdict } = buildDeploymentTopology(
     new DeploymentState({ ...dumps, zones: [az1, { ...az2, nb: away }] }),
   );

@@ -15,3 +15,15 @@ test.each([undefined, null, 1])("a plan whose digest is %s is refused", async (d
   writeFileSync(file, JSON.stringify({ ...PLAN, digest }));
   await expect(readPlan(file, "apply")).rejects.toThrow(CommandError);
 });
+
+test.each([
+  [{ text: "az 1 binds 2 ports to gateway gw1" }, "gw1"],
+  [{ text: "az 1 unbinds 1 port from gateway my gateway 2" }, "my gateway 2"],
+  [{ text: "az 1 binds 2 ports to gateway gw1", gateway: "gw2" }, "gw2"],
+  [{ text: "az 1 binds 2 ports to gateway gw1", kind: "nat" }, undefined],
+])("the saved impact %j has the gateway %s", async (members, gateway) => {
+  const file = join(createTempDirectory(), "plan.json");
+  const entry = { kind: "gateway", zone: "az 1", items: [], ...members };
+  writeFileSync(file, JSON.stringify({ ...PLAN, impact: [entry] }));
+  expect((await readPlan(file, "apply")).impact).toEqual([{ ...entry, gateway }]);
+});

@@ -8,11 +8,11 @@ const ENDPOINT = { remotes: "tcp:db:1", tls: {} };
 const DEPLOYMENT = { icNb: ENDPOINT, icSb: ENDPOINT, zones: [] };
 
 test.each([
-  ["unix:/db: Permission denied", "$OVN_NB_DB", [SOCKET_OWNER_HINT]],
-  ["tcp:db:1: Connection refused", "$OVN_NB_DB", ["check the remotes, which come from $OVN_NB_DB"]],
-  ["tcp:db:1: Connection refused", undefined, []],
-])("the failure %j of remotes from %s has the hints %j", (reason, source, hints) => {
-  expect(listRemoteHints({ ...ENDPOINT, source }, reason)).toEqual(hints);
+  ["socket-denied", "$OVN_NB_DB", [SOCKET_OWNER_HINT]],
+  ["unreachable", "$OVN_NB_DB", ["check the remotes, which come from $OVN_NB_DB"]],
+  ["unreachable", undefined, []],
+] as const)("the failure %j of remotes from %s has the hints %j", (kind, source, hints) => {
+  expect(listRemoteHints({ ...ENDPOINT, source }, kind)).toEqual(hints);
 });
 
 test.each([

@@ -1,8 +1,10 @@
 // The classification of errors.
+
+import { ConnectionError } from "ovsdb-client-ts";
 import { expect, test } from "vitest";
 import { isTimeoutReason } from "#core/util/abort-reason";
 import { splitCommandError } from "#core/util/command-errors";
-import { getConnectionErrorCode } from "#core/util/connection-failures";
+import { getConnectionErrorCode, getReadFailureKind } from "#core/util/connection-failures";
 import { getErrorHints, ProblemError } from "#core/util/problem";
 import { describeErrno, getErrno } from "#core/util/system-error";
 
@@ -39,8 +41,12 @@ test("only a ProblemError has hints", () => {
 });
 
 test.each([
-  ["server has no database OVN_Northbound (available: OVN_Southbound)", "invalid-config"],
-  ["Connection refused", "unreachable"],
-])("the connection failure %j has the code %s", (reason, code) => {
-  expect(getConnectionErrorCode(reason)).toBe(code);
+  ["wrong-database", "wrong-database", "invalid-config"],
+  ["socket-denied", "socket-denied", "unreachable"],
+  ["relay", "unreachable", "unreachable"],
+  ["other", "unreachable", "unreachable"],
+] as const)("a connection error of the kind %s is a failure of the kind %s", (kind, expected, code) => {
+  const cause = new ConnectionError("unix:/db: Permission denied", { kind });
+  const found = getReadFailureKind(new ProblemError("failed", { code: "failed", cause }));
+  expect([found, getConnectionErrorCode(found)]).toEqual([expected, code]);
 });

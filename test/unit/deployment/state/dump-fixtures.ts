@@ -35,7 +35,7 @@ export function buildDump(database: DatabaseName, rows: Rows): DatabaseDump {
 }
 
 export function buildUnreachable(database: DatabaseName, reason = "no server"): DumpFailure {
-  return { database, remote: `unix:${database}.sock`, reason };
+  return { database, remote: `unix:${database}.sock`, kind: "unreachable", reason };
 }
 
 /** Builds a registered zone with a gateway, a port, an advertised route and a learned route. */

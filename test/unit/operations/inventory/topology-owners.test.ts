@@ -85,7 +85,12 @@ test("an owner is unknown if its database was not read", () => {
     "ts1-az1": "manifest:red",
     "ts1-az2": "unknown",
   });
-  const icNb = { database: "icNb", remote: "unix:ic-nb.sock", reason: "connection refused" } as const;
+  const icNb = {
+    database: "icNb",
+    remote: "unix:ic-nb.sock",
+    kind: "unreachable",
+    reason: "connection refused",
+  } as const;
   expect(new Set(Object.values(getOwners(buildWithOwners({ ...dumps, icNb }))))).toEqual(
     new Set(["unknown"]),
   );

@@ -16,7 +16,12 @@ const addSwitch =
     fixture.add("ic.nb", "Transit_Switch", { name, external_ids: owner ? { "ovn-ic-apply": owner } : {} });
 
 test("an export needs IC-NB and all routing domains", () => {
-  const icNb = { database: "icNb", remote: "unix:none", reason: "connection refused" } as const;
+  const icNb = {
+    database: "icNb",
+    remote: "unix:none",
+    kind: "unreachable",
+    reason: "connection refused",
+  } as const;
   const state = buildState([addSwitch("ts2")]);
   expect(() => exportManifest(new DeploymentState({ ...state.dumps, icNb }))).toThrow("cannot read IC-NB");
   expect(() => exportManifest(selectDomains(state, { switches: ["ts1"] }))).toThrow(

@@ -16,7 +16,12 @@ export function buildState(
   const fixture = new DeploymentFixture();
   for (const mutate of mutations) mutate(fixture);
   const { dumps } = fixture;
-  const fail = (database: "nb" | "sb") => ({ database, remote: "unix:none", reason: "connection refused" });
+  const fail = (database: "nb" | "sb") => ({
+    database,
+    remote: "unix:none",
+    kind: "unreachable" as const,
+    reason: "connection refused",
+  });
   const zones = dumps.zones.flatMap((zone) => {
     const kind = access[zone.name ?? ""];
     if (kind === undefined) return zone;

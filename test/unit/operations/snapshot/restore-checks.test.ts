@@ -49,7 +49,12 @@ test("a snapshot that has the configured zone only as a peer matches empty IC da
 });
 
 test("the zones of IC-SB are not compared with a snapshot that lacks IC-SB", () => {
-  const icSb = { database: "icSb", remote: "unix:none", reason: "connection refused" } as const;
+  const icSb = {
+    database: "icSb",
+    remote: "unix:none",
+    kind: "unreachable",
+    reason: "connection refused",
+  } as const;
   const snapshot = new DeploymentState({ ...new DeploymentFixture().dumps, icSb });
   const live = build({ ...registerZone("az1"), nb: { NB_Global: [{ name: "az1" }] } });
   expect(checkSameDeployment(snapshot, live)).toEqual([]);
@@ -174,7 +179,12 @@ test("a restore can select zones and listeners, and except a saved zone", () => 
 });
 
 test("a snapshot without IC-SB is rejected", () => {
-  const icSb = { database: "icSb", remote: "unix:none", reason: "connection refused" } as const;
+  const icSb = {
+    database: "icSb",
+    remote: "unix:none",
+    kind: "unreachable",
+    reason: "connection refused",
+  } as const;
   expect(() => prepareRestore({ ...new DeploymentFixture().dumps, icSb })).toThrow(
     "does not contain OVN_IC_Southbound",
   );

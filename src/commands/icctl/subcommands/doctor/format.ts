@@ -159,7 +159,7 @@ function formatWithLayout(
         ...(options.exitNotes ?? []),
       ]),
       ...remoteCheck,
-      formatNextStep(diagnosis, remoteCheck.length > 0 ? "Then" : "Next", palette),
+      formatNextStep(diagnosis, options, remoteCheck.length > 0 ? "Then" : "Next", palette),
     ]
       .join("\n")
       .trim(),
@@ -383,10 +383,19 @@ function selectMostUrgent(findings: readonly DoctorFinding[]): DoctorFinding | u
   return cause ?? harmful ?? worst[0];
 }
 
-function formatNextStep(diagnosis: DoctorReport, next: string, palette: TerminalPalette): string {
+function formatNextStep(
+  diagnosis: DoctorReport,
+  { status }: FormatOptions,
+  next: string,
+  palette: TerminalPalette,
+): string {
+  // No server is at fault if a zone is missing only from the baseline.
+  const affectsOnlyComparison = ({ zone, checks }: SkippedChecks) =>
+    zone !== null && checks.every(isLossCode);
+  const gaps = diagnosis.skipped.filter((gap) => gap.failed && !affectsOnlyComparison(gap));
+  const unread = status.unavailable.filter(({ zone }) => gaps.some((gap) => gap.zone === zone));
   // An IC database that is down must be repaired before the faults in the zones.
-  const isIcDown =
-    findServerHint(diagnosis.skipped.filter(({ zone, failed }) => failed && zone === null)) !== undefined;
+  const isIcDown = findServerHint(unread.filter(({ zone }) => zone === null)) !== undefined;
   const worst = selectMostUrgent(diagnosis.findings.filter(({ zone }) => !isIcDown || zone === null));
   if (worst?.contact !== undefined && worst.severity !== "note")
     return palette.heading(
@@ -394,9 +403,6 @@ function formatNextStep(diagnosis: DoctorReport, next: string, palette: Terminal
     );
   if (worst !== undefined && worst.severity !== "note")
     return palette.heading(`${next}: ${suggestCommand("doctor", "--explain", worst.code)}`);
-  // No server is at fault if a zone is missing only from the baseline.
-  const affectsOnlyComparison = ({ zone, checks }: SkippedChecks) =>
-    zone !== null && checks.every(isLossCode);
-  const hint = findServerHint(diagnosis.skipped.filter((gap) => gap.failed && !affectsOnlyComparison(gap)));
+  const hint = findServerHint(unread);
   return hint === undefined ? "" : palette.heading(palette.wrap(`${next}: ${hint}`));
 }

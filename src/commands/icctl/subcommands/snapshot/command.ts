@@ -130,7 +130,7 @@ function showTable(dumps: DeploymentDumps, table: string): number {
 
 function summarizeDump(zone: string | null, dump: DumpResult) {
   const { database, remote } = dump;
-  if (!isDatabaseDump(dump)) return { zone, database, remote, reason: dump.reason };
+  if (!isDatabaseDump(dump)) return { zone, database, remote, kind: dump.kind, reason: dump.reason };
   const rows = Object.entries(dump.tables).flatMap(([name, list]) =>
     list.length === 0 ? [] : [[name, list.length] as const],
   );

@@ -7,7 +7,7 @@ import { CommandError } from "#commands/shared/index";
 import { collectNames } from "#commands/shared/names";
 import { runSubcommand } from "#commands/shared/output";
 import { IC_DATABASES } from "#core/model/index";
-import { SOCKET_OWNER_HINT } from "#core/util/connection-failures";
+import { DatabaseReadError, listErrorChain } from "#core/util/connection-failures";
 import { getDefaultSocket } from "#core/util/default-remotes";
 import { ProblemError } from "#core/util/problem";
 import { prepareRestore, restoreSnapshot } from "#operations/snapshot/restore-snapshot";
@@ -44,11 +44,12 @@ async function runRestore(file: string, options: RestoreCommandOptions): Promise
 }
 
 /** Adds a hint to a connection error. The listeners are Connection rows, which are lost with the data. */
-function suggestLocalSockets(error: unknown): never {
-  if (!(error instanceof ProblemError) || error.hints.includes(SOCKET_OWNER_HINT)) throw error;
+export function suggestLocalSockets(error: unknown): never {
+  if (!(error instanceof ProblemError)) throw error;
   // Add the hint only if a database could not be read. The servers of a cluster that is split or lacks a
   // quorum do respond, so they have listeners.
-  if (!error.message.startsWith("cannot read ")) throw error;
+  const failure = listErrorChain(error).find((link) => link instanceof DatabaseReadError);
+  if (failure?.kind !== "unreachable") throw error;
   // A firewall can drop the connection attempts to a closed port.
   if (error.code !== "unreachable" && error.code !== "timeout") throw error;
   const [nb, sb] = IC_DATABASES.map((database) => getDefaultSocket(database, process.env));

@@ -1,7 +1,7 @@
 /** Tests which differences from an approved plan a drain accepts. */
 import { describe, expect, test } from "vitest";
 import type { ForwardingEntry } from "#core/sync/impact/forwarding-state";
-import { findImpactGateway, summarizeImpact } from "#core/sync/impact/impact";
+import { summarizeImpact } from "#core/sync/impact/impact";
 import type { RowDescription } from "#core/sync/plan/index";
 import type { ApprovedPlan } from "#operations/pipeline/index";
 import { matchesApprovedPlan } from "#operations/pipeline/plan/approved-plan";
@@ -34,9 +34,15 @@ function buildPlan(changed: readonly string[], gatewayByPort: Record<string, str
   return { digest: "", steps: [{ rows }], impact, paths: [], domainJoins: [], connections: [], errors: [] };
 }
 
-test("an impact that was not saved has its gateway without another plan", () => {
-  const { impact } = buildPlan([], { "ts1-az1": "gw3" });
-  expect(impact.map((entry) => findImpactGateway(entry, []))).toEqual(["gw3"]);
+test.each([
+  ["gw3", true],
+  ["gw4", false],
+])("the gateway %s decides whether a saved plan matches, and not its text: %s", (gateway, matches) => {
+  const plan = buildPlan([], { "ts1-az1": "gw3" });
+  const impact = plan.impact.map((entry) => ({ ...entry, gateway, ...(matches && { text: "any wording" }) }));
+  expect(matchesApprovedPlan(plan, JSON.parse(JSON.stringify({ ...plan, impact })), DEPLOYMENT)).toBe(
+    matches,
+  );
 });
 
 describe.each<[string, (plan: ApprovedPlan) => ApprovedPlan]>([

@@ -390,7 +390,12 @@ describe("rollBack", () => {
     const live = build([...rows]);
     const { scripted, rollBack } = await prepare(live);
     scripted.catchUp = async () => {
-      const failure = { database, remote: "unix:none", reason: "connection refused" };
+      const failure = {
+        database,
+        remote: "unix:none",
+        kind: "unreachable" as const,
+        reason: "connection refused",
+      };
       scripted.setState(new DeploymentState({ ...live.dumps, [database]: failure }));
       throw new ProblemError("outage", { code: "unreachable" });
     };

@@ -7,6 +7,7 @@ import { formatDiagnosis } from "#commands/icctl/subcommands/doctor/format";
 import { PLAIN_PALETTE, selectPalette } from "#commands/shared/colors";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
+import { withUnreadIc } from "#test/unit/analysis/status/status-fixtures";
 import { createDeploymentWithVms } from "#test/unit/analysis/trace/fixtures";
 
 const FINDING: DoctorFinding = {
@@ -175,4 +176,15 @@ test.each([
   const { mutes } = applyMutes(report, [{ code: "IC0904", row: null, until: null, ids: ["1"] }], new Date());
   const text = formatDiagnosis(report, { status: HEALTHY, mutes, ...options }, PLAIN_PALETTE);
   expect(text.includes("unmute")).toBe(isAdvised);
+});
+
+test.each([
+  [["unreachable"], true],
+  [["socket-denied"], false],
+  [[], false],
+] as const)("with unread IC databases %j, the advice to check the servers is %s", (kinds, isAdvised) => {
+  const skipped = [{ zone: null, reason: "Connection refused", failed: true, checks: ["IC0403" as const] }];
+  const report = { findings: [], checks: [], skipped, peers: [], paths: null };
+  const text = formatDiagnosis(report, { status: { ...HEALTHY, ...withUnreadIc(...kinds) } }, PLAIN_PALETTE);
+  expect(text.includes("servers are running")).toBe(isAdvised);
 });
