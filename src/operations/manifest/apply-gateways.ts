@@ -92,13 +92,16 @@ export function applyListedGateways(
  * Sets the gateways of a port for which no manifest lists any. The port keeps its gateways unless it has none, or
  * `isReturning` is set.
  *
- * @param choice the default choice for this port
+ * @param choose returns the default choice, and is called only if the port needs one
  */
 export function applyUnlistedGateways(
   txn: NbTransaction,
   request: GatewayZone,
   port: PortOfRouter,
-  { choice, isReturning }: { readonly choice: readonly GatewayPriority[]; readonly isReturning: boolean },
+  {
+    choose,
+    isReturning,
+  }: { readonly choose: () => readonly GatewayPriority[]; readonly isReturning: boolean },
 ): void {
   const row = txn.get("Logical_Router_Port", port.routerPort);
   if (row === undefined || (!isReturning && hasGatewayChassis(row))) return;
@@ -107,8 +110,9 @@ export function applyUnlistedGateways(
     const target = { table: "Logical_Router_Port", uuid: row._uuid, location: `zone ${request.zone}` };
     releaseColumn(toAnyTransaction(txn), target, PORT_GATEWAYS_COLUMN);
   }
-  writeAssignment(txn, port, earlier ?? { chassis: choice });
-  if (earlier === undefined) recordChosenGateways(txn, row._uuid, choice);
+  const assignment = earlier ?? { chassis: choose() };
+  writeAssignment(txn, port, assignment);
+  if (earlier === undefined) recordChosenGateways(txn, row._uuid, assignment.chassis);
 }
 
 /**

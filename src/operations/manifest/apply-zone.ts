@@ -129,9 +129,10 @@ function applyZone(txn: NbTransaction, request: ZoneRequest): void {
       for (const { _uuid } of [port, router, ...txn.rows("NB_Global")]) retained.add(joinKey(_uuid, owner));
 
   const isDeclared = createPortMatcher(attachments);
-  const ports = attachments.map((desired, index) => {
+  const rotation = rotateGateways(request.defaultGateways);
+  const ports = attachments.map((desired) => {
     const location = locateAttachment(zone, desired);
-    const port = withLocation(location, () => applyAttachment(txn, request, desired, isDeclared, index));
+    const port = withLocation(location, () => applyAttachment(txn, request, desired, isDeclared, rotation));
     declared.add(port, location, { options: desired.spec.options });
     return port;
   });
@@ -139,7 +140,7 @@ function applyZone(txn: NbTransaction, request: ZoneRequest): void {
   const released = listRecordedPorts(txn, request).filter(
     ({ routerPort, owner }) => !listed.has(routerPort) && !retained.has(joinKey(routerPort, owner)),
   );
-  for (const [index, port] of released.entries()) chooseGateways(txn, request, port, ports.length + index);
+  for (const port of released) chooseGateways(txn, request, port, rotation);
   if (prune) pruneOrphanedSwitchPorts(txn, request);
   const written = [...ports, ...released.map(({ routerPort }) => routerPort)];
   applyGatewayDrains(txn, listGatewayRows(txn, written, groups));
@@ -154,16 +155,13 @@ function applyZone(txn: NbTransaction, request: ZoneRequest): void {
     }
 }
 
-/**
- * Creates or updates an attachment, but does not set its options. `index` is the attachment's position in the
- * request.
- */
+/** Creates or updates an attachment, but does not set its options. */
 function applyAttachment(
   txn: NbTransaction,
   request: ZoneRequest,
   attachment: DesiredAttachment,
   isDeclared: PortMatcher,
-  index: number,
+  rotation: GatewayRotation,
 ): Uuid<"Logical_Router_Port"> {
   const { owner, router, transitSwitch, spec } = attachment;
   const { zone, specs, copiedMtus, adoptedPorts, requestsKey } = request;
@@ -204,17 +202,26 @@ function applyAttachment(
   const isReleasing = (holder: string) => specs.has(holder) || adoptedPorts?.has(result.switchPort) === true;
   const source = locateAttachment(zone, attachment);
   if (listsGateways(spec)) applyListedGateways(txn, request, result, { source, spec }, isReleasing);
-  else chooseGateways(txn, request, result, index);
+  else chooseGateways(txn, request, result, rotation);
   return result.routerPort;
 }
 
-/** Sets the gateways of a port for which no manifest lists any. `index` is the port's position in the request. */
-function chooseGateways(txn: NbTransaction, request: ZoneRequest, port: PortOfRouter, index: number): void {
-  const { specs, copiedGateways, defaultGateways } = request;
+/** Sets the gateways of a port for which no manifest lists any. */
+function chooseGateways(
+  txn: NbTransaction,
+  request: ZoneRequest,
+  port: PortOfRouter,
+  rotation: GatewayRotation,
+): void {
+  const { specs, copiedGateways } = request;
   const row = txn.get("Logical_Router_Port", port.routerPort);
   const owner = findPortRecord(row)?.owner;
   applyUnlistedGateways(txn, request, port, {
-    choice: copiedGateways?.get(row?.name ?? "") ?? rotateGateways(defaultGateways, index),
+    choose: () => {
+      // A port that copies its order also takes a turn, so that its partner keeps the order that was simulated.
+      const next = rotation();
+      return copiedGateways?.get(row?.name ?? "") ?? next;
+    },
     isReturning: owner !== undefined && specs.has(owner),
   });
 }
@@ -248,14 +255,19 @@ function listGatewayRows(
   ]);
 }
 
-/**
- * Rotates the chassis order by `offset` positions, so that consecutive ports are active on different chassis.
- */
-function rotateGateways(gateways: readonly GatewayPriority[], offset: number): GatewayPriority[] {
-  return gateways.map(({ chassis, priority }, i) => ({
-    chassis: gateways[(i + offset) % gateways.length]?.chassis ?? chassis,
-    priority,
-  }));
+/** Returns the gateways for the next port that needs them. */
+type GatewayRotation = () => GatewayPriority[];
+
+/** Starts with the given order, and shifts it for each port, so that consecutive ports are active on different chassis. */
+function rotateGateways(gateways: readonly GatewayPriority[]): GatewayRotation {
+  let turns = 0;
+  return () => {
+    const offset = turns++;
+    return gateways.map(({ chassis, priority }, i) => ({
+      chassis: gateways[(i + offset) % gateways.length]?.chassis ?? chassis,
+      priority,
+    }));
+  };
 }
 
 /** Checks whether a manifest lists a router port. An attachment without `router_port` matches any port. */

@@ -71,6 +71,14 @@ test("tenants that filters keep apart rotate, and a later service follows the fi
   for (const router of ["service", "green"]) expect(getGateways(router)).toEqual(getGateways("blue"));
 });
 
+test("a new port prefers the less used gateway, whichever existing ports the request lists", async () => {
+  const { apply, getGateways } = await createDeployment();
+  const existing = [HUB, tenant("red", FILTERED)];
+  await apply(...existing);
+  await apply(...existing, tenant("blue", FILTERED));
+  expect(["red", "blue"].map(getGateways)).toEqual([FIRST, SECOND]);
+});
+
 test("attach prefers the configured order of the service during a drain", async () => {
   const { deployment, apply, attach, getGateways } = await createDeployment();
   await apply(service({ gateway_chassis: { gw1: 7, gw1b: 5 } }), tenant("blue", { gateway_chassis: SECOND }));
