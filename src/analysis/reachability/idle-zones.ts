@@ -47,20 +47,16 @@ export function sharePairsOfIdleZones(
   );
   const isIdle = (zone: string | null) => zone !== null && zones.includes(zone);
   const hasEnds = (zone: string, i: number) => !isIdle(zone) || states[i]?.loadedZones.has(zone) === true;
+  const isElsewhere = (cause: PathCause) =>
+    !isIdle(cause.zone) && (isIntended(cause) || (cause.verdict === "broken" && cause.zone !== null));
+  const staysOutside = ({ isStoppedAtSource, causes, crossings }: ProbeResult) =>
+    causes.every((cause) => isElsewhere(cause) || (isStoppedAtSource && isIntended(cause))) &&
+    ![...crossings.values()].some(({ from, to }) => isIdle(from.zone) || isIdle(to.zone));
+  // A broken path ends with a removed zone. An adoption can reveal one, which the plan must then report.
+  const isUnused = (result: ProbeResult) =>
+    !result.works && (index === 0 ? !isUnknown(result) : result.causes.every(isIntended));
   const isUnaffected = ({ from, to, paths }: ProbedPair) => {
-    const hasIdleEnd = isIdle(from.zone) || isIdle(to.zone);
-    // An adoption can reveal a fault on a path of the zones, which the plan must then report.
-    const isUnrelatedFault = ({ verdict, zone }: PathCause) =>
-      !hasIdleEnd && verdict === "broken" && zone !== null && !isIdle(zone);
-    const staysOutside = ({ works, isStoppedAtSource, causes, crossings }: ProbeResult) =>
-      !(works && hasIdleEnd) &&
-      causes.every((cause) =>
-        isIntended(cause) ? isStoppedAtSource || !isIdle(cause.zone) : isUnrelatedFault(cause),
-      ) &&
-      ![...crossings.values()].some((crossing) => isIdle(crossing.from.zone) || isIdle(crossing.to.zone));
-    // A path that a removal deletes loses nothing unless it may work, wherever its traffic is stopped.
-    const isUnused = (result: ProbeResult) => !result.works && !isUnknown(result);
-    const test = index === 0 && hasIdleEnd ? isUnused : staysOutside;
+    const test = isIdle(from.zone) || isIdle(to.zone) ? isUnused : staysOutside;
     return paths.every(({ results: [results] }) => results?.every(test));
   };
   // A network of the zones can hide a network of another zone, or be the reason why that network has no paths.

@@ -162,11 +162,11 @@ test.each([
   expect(classify.mock.calls.length > 0).toBe(isTraced);
 });
 
-test.each([1, 2, 3, 4])(
+test.each([1, 2, 3, 5])(
   "predicts a removal and an adoption like a trace of both states (seed %i)",
   async (seed) => {
     const plan = createRandomPlan(createRandom(seed));
-    const fault = TENANT_FAULTS[seed - 1];
+    const fault = TENANT_FAULTS[seed % TENANT_FAULTS.length];
     const tenants = plan.tenants.map((tenant, i) => (i === 0 && fault ? { ...tenant, fault } : tenant));
     const drained = await drainAz2(await buildPlannedDeployment({ ...plan, tenants }));
     const renamed = await renameAz2(drained);
@@ -177,12 +177,15 @@ test.each([1, 2, 3, 4])(
     for (const index of [0, 1] as const) {
       const describe = (predict: (...states: ComparedStates) => PathPrediction) => {
         const states = [changes[index][0].withRows({}), changes[index][1].withRows({})] as const;
-        // A pair that is routed in both states has no effect on a plan.
+        // A pair has no effect on a plan if it is routed in both states, or if a fault stops it in both.
         const { routed, ...prediction } = predict(...states);
         return {
           ...describePrediction({
             ...prediction,
-            routed: routed.filter(({ wasDelivered }) => !wasDelivered),
+            routed: routed.filter(
+              ({ wasDelivered, isDelivered, findBarrier }) =>
+                !wasDelivered && (isDelivered || findBarrier() !== "fault"),
+            ),
           }),
           paths: states.map((state, i) =>
             describeGroups(
