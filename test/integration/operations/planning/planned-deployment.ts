@@ -191,7 +191,12 @@ export class PlannedDeployment {
     const { dumps, rows } = this.state;
     const read = (label: string, dump: DumpResult, source: AnyRowSource | undefined): DumpResult => {
       if (!isDatabaseDump(dump) || source === undefined || this.unreachable.includes(label))
-        return { database: dump.database, remote: dump.remote, reason: "connection refused" };
+        return {
+          database: dump.database,
+          remote: dump.remote,
+          kind: "unreachable",
+          reason: "connection refused",
+        };
       return {
         ...dump,
         timestamp: DUMP_TIME,
