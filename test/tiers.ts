@@ -30,6 +30,7 @@ const FAST_TIER = [
   "test/integration/core/sync/sequence-numbers.test.ts",
   "test/integration/core/sync/transit-routers.test.ts",
   "test/integration/core/sync/two-zones.test.ts",
+  "test/integration/deployment/newer-columns.test.ts",
   "test/integration/operations",
   "test/integration/ping/ping-gateways.test.ts",
   "test/integration/sandbox/sandbox.test.ts",

@@ -21,6 +21,7 @@ import {
   createMemoryDeployment,
   usePlannedDeployments,
 } from "#test/integration/operations/planning/planned-deployment";
+import { withdrawPort } from "#test/unit/analysis/doctor/cases/ports";
 import {
   AZ2_PORT,
   apply,
@@ -254,4 +255,9 @@ test("a port that the same change prunes does not stay behind", async () => {
   await apply(deployment, describeSwitch(OLD), { adopt: true });
   expect((await apply(deployment, describeSwitch(NEW, [{}]), { prune: true })).errors).toEqual([]);
   expect(listNetworks(deployment)).toEqual(["100.64.0.1/24", undefined]);
+});
+
+test("a withdrawn port does not stay behind", async () => {
+  const { errors } = await apply(await createDeployment(withdrawPort), describeSwitch(NEW, [null, {}]));
+  expect(selectStranded(errors)).toEqual([]);
 });
