@@ -27,21 +27,12 @@ import {
   REACH,
   SHARED,
   store,
-  UNLISTED,
   VIOLATED,
   withPort,
 } from "#test/unit/operations/planning/drift-fixtures";
 import { addRouter, deleteRouter, usePlannedDeployments } from "./planned-deployment.ts";
 
 const createDeployment = usePlannedDeployments();
-
-test("the port of a peer is no drift, but that of an unreadable zone is", async () => {
-  const deployment = await createDeployment(OWNED);
-  deployment.unreachable = ["az2.nb"];
-  expect(await listDrift(deployment.reset(OWNED), ONLY_AZ1)).toEqual(UNLISTED);
-  deployment.configuredZones = ["az1"];
-  expect(await listDrift(deployment.reset(OWNED), ONLY_AZ1)).toEqual([]);
-});
 
 test.each(["red", "web"])("the suggested command detaches %s from a transit router", async (router) => {
   const deployment = await createDeployment(addRouter("az1", "red"), (fixture) =>

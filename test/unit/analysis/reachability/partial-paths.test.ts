@@ -1,9 +1,10 @@
 // Tests the paths that stop part of the way, or whose replies do not return.
 import { expect, test } from "vitest";
-import { analyzeReachability } from "#analysis/reachability/index";
+import { analyzeReachability, evaluateAssertions } from "#analysis/reachability/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
-import { acl, addAcls, combine } from "#test/harness/analysis/fixture-mutations";
+import { addPolicies } from "#test/harness/analysis/fixture-mutations";
 import { addColumn } from "#test/harness/analysis/newer-schema";
+import { addAssertion } from "../doctor/cases/ports.ts";
 import { createDeploymentWithVms } from "../trace/fixtures.ts";
 import { buildHubFixture, convergeFixture } from "./hub-fixture.ts";
 
@@ -17,7 +18,10 @@ test("a path whose replies return is not one-way", () => {
 
 test("a fault does not break a local path from a prefix that both routers have", async () => {
   const fixture = buildHubFixture({
-    1: [{ networks: ["10.1.1.1/24", "10.5.0.1/24"] }, { networks: ["10.2.1.1/24", "10.5.0.1/24"], isDisabled: true }],
+    1: [
+      { networks: ["10.1.1.1/24", "10.5.0.1/24"] },
+      { networks: ["10.2.1.1/24", "10.5.0.1/24"], isDisabled: true },
+    ],
     2: [],
   });
   const { groups } = analyzeReachability((await convergeFixture(fixture)).getState());
@@ -29,9 +33,8 @@ test("a fault does not break a local path from a prefix that both routers have",
   expect(fromCommon).toMatchObject([{ verdict: "not-connected", causes: [{ cause: "shared-network" }] }]);
 });
 
-test("an unknown column behind a certain drop does not make the path unknown", () => {
-  const drop = addAcls(2, "ls2", acl("from", "ip4", "drop"));
-  const dumps = addColumn(combine(drop)(createDeploymentWithVms()).dumps, "nb.Logical_Router_Port lr1-ls1");
-  const { groups } = analyzeReachability(new DeploymentState(dumps));
-  expect(groups.filter(({ sources }) => sources[0]?.zone === "az2")).toMatchObject([{ verdict: "blocked" }]);
+test("an unknown column behind a certain drop leaves the proof of isolation intact", () => {
+  const fixture = addPolicies(1, { match: "ip4", action: "drop" })(createDeploymentWithVms());
+  const dumps = addColumn(addAssertion(fixture, { expect: "unreachable" }).dumps, "nb.Logical_Switch ts1");
+  expect(evaluateAssertions(new DeploymentState(dumps))).toMatchObject([{ state: "satisfied" }]);
 });

@@ -39,3 +39,18 @@ test.each([
   await deployment.run((session, options) => applyManifest(session, manifest, options));
   expect(deployment.getAttachment("az1", "red", "ts2")).toMatchObject({ gateway_chassis });
 });
+
+test("a router gets an address on a transit router, unless the caller gives one", async () => {
+  const deployment = await createMemoryDeployment(
+    addRouter("az1", "red"),
+    addRouter("az1", "blue"),
+    (fixture) => fixture.add("ic.nb", "Transit_Router", { name: "tr1" }),
+  );
+  const attach = async (router: string, addresses?: string[]) => {
+    const spec = { zone: "az1", router, transit: "tr1", routerPort: router, addresses };
+    await deployment.run((session, options) => attachRouter(session, spec, options));
+    return deployment.getView("az1").nbIndexes.routerPortByName.get(router)?.networks;
+  };
+  expect(await attach("red")).toHaveLength(1);
+  expect(await attach("blue", ["10.9.0.1/30"])).toEqual(["10.9.0.1/30"]);
+});

@@ -87,6 +87,14 @@ test("a switch without an owner has drift only once it is adopted", async () => 
   expect(await listDrift(deployment, ONLY_AZ1, { adopt: true })).toEqual(UNLISTED);
 });
 
+test("the port of a peer is no drift, but that of an unreadable zone is", async () => {
+  const deployment = await createDeployment(OWNED);
+  deployment.unreachable = ["az2.nb"];
+  expect(await listDrift(deployment.reset(OWNED), ONLY_AZ1)).toEqual(UNLISTED);
+  deployment.configuredZones = ["az1"];
+  expect(await listDrift(deployment.reset(OWNED), ONLY_AZ1)).toEqual([]);
+});
+
 test("a port that IC-NB declares is reported once, unless it is listed or belongs to a peer", async () => {
   const columns = { chassis: "gw2", addresses: ["0a:00:00:00:00:09 169.254.100.9"] };
   const deployment = await createDeployment(
