@@ -79,6 +79,14 @@ test("a new port prefers the less used gateway, whichever existing ports the req
   expect(["red", "blue"].map(getGateways)).toEqual([FIRST, SECOND]);
 });
 
+test("a port that returns to its earlier gateways does not shift the order of a new port", async () => {
+  const { apply, getGateways } = await createDeployment();
+  await apply(HUB, tenant("red", FILTERED));
+  await apply(HUB, tenant("red", { ...FILTERED, gateway_chassis: { gw1: 7, gw1b: 5 } }));
+  await apply(HUB, tenant("red", FILTERED), tenant("blue", FILTERED));
+  expect(["red", "blue"].map(getGateways)).toEqual([FIRST, SECOND]);
+});
+
 test("attach prefers the configured order of the service during a drain", async () => {
   const { deployment, apply, attach, getGateways } = await createDeployment();
   await apply(service({ gateway_chassis: { gw1: 7, gw1b: 5 } }), tenant("blue", { gateway_chassis: SECOND }));

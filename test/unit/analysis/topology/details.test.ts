@@ -158,6 +158,15 @@ describe("the causes", () => {
     ]);
   });
 
+  test("mark the error of one IC database although the other is unreachable", () => {
+    const { paths: _paths, ...finding } = error;
+    const status = { ...withUnreadIc("unreachable"), ic: { ...HEALTHY.ic, ...toHealth(finding) } };
+    expect(listCauses(status, [finding], []).map(({ state, isMain }) => [state, isMain])).toEqual([
+      ["failed", true],
+      ["unknown", undefined],
+    ]);
+  });
+
   test("mark only the zone with an unread database as unreadable, whatever the texts are", () => {
     const unread = { zone: "az2", database: "nb", remote: null, kind: "unreachable", reason: "not" } as const;
     const status = { ...withZones(unchecked, { ...unchecked, text: "other" }), unavailable: [unread] };

@@ -22,6 +22,7 @@ import {
   TENANT_FAULTS,
 } from "#test/harness/analysis/random-tenants";
 import { createRandom } from "#test/harness/random";
+import { down, record } from "#test/unit/analysis/doctor/cases/tunnels";
 import { createDeploymentWithVms } from "#test/unit/analysis/trace/fixtures";
 
 async function drainAz2(deployment: DeploymentState): Promise<DeploymentState> {
@@ -138,6 +139,18 @@ test.each([
   predictZoneChange(before, after, { zones: [zone], index: 1, isChanged: () => false });
   expect(classify.mock.calls.length > 0).toBe(isTraced);
   expect(analyzeReachability(after).groups.map(({ verdict }) => verdict)).toEqual(["broken", "broken"]);
+});
+
+test("a path whose fault belongs to no single zone is traced in both states", () => {
+  const fixture = createDeploymentWithVms();
+  record("gw1", [down("gw2")])(fixture);
+  const [before, after] = [new DeploymentState(fixture.dumps), new DeploymentState(fixture.dumps)];
+  const broken = { causes: [{ verdict: "broken", cause: "tunnel-down", zone: null }] };
+  expect(analyzeReachability(after).groups).toMatchObject([broken, broken]);
+  const classify = vi.spyOn(TrafficClassifier.prototype, "classify");
+  onTestFinished(() => classify.mockRestore());
+  predictZoneChange(before, after, { zones: ["az3"], index: 1, isChanged: () => false });
+  expect(classify).toHaveBeenCalled();
 });
 
 const dropRequests =

@@ -47,6 +47,7 @@ test.for([
   "--keep --zone az1 az2",
   `--zone "a';b" --zone ,`,
   "--env /dev/null/sandbox",
+  "--env /dev/null/sandbox az1",
 ])("sandbox %s prints shell code that fails", async (words) => {
   const code = await runShell("sh", `! ${SANDBOX} ${words}`);
   expect(code).toMatch(FAILURE_CODE);
