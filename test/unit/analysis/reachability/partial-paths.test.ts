@@ -35,6 +35,6 @@ test("a fault does not break a local path from a prefix that both routers have",
 
 test("an unknown column behind a certain drop leaves the proof of isolation intact", () => {
   const fixture = addPolicies(1, { match: "ip4", action: "drop" })(createDeploymentWithVms());
-  const dumps = addColumn(addAssertion(fixture, { expect: "unreachable" }).dumps, "nb.Logical_Switch ts1");
+  const dumps = addColumn(addAssertion(fixture, { expect: "unreachable" }).dumps, "nb.Gateway_Chassis");
   expect(evaluateAssertions(new DeploymentState(dumps))).toMatchObject([{ state: "satisfied" }]);
 });
