@@ -134,6 +134,8 @@ async function expectWorkingDeployment(): Promise<void> {
 
 /** A zone that runs from cron is healthy only after the job's next run, which also propagates the routes. */
 async function expectWorkingCronDeployment(): Promise<void> {
+  // Until then, the monitor can report the routes as pending.
+  allowWarnings(/monitor: warning: IC0206 az1:/);
   await expectRoutesToPropagate();
   await waitUntilHealthy();
   expect(await countLostPackets(), "lost packets to az2 and az3").toEqual([0, 0]);
