@@ -23,6 +23,7 @@ export const SOCKET_OWNER_HINT = "run the command as the owner of the socket, fo
 
 /** A database could not be read. */
 export class DatabaseReadError extends ProblemError {
+  override readonly name = "DatabaseReadError";
   readonly kind: ReadFailureKind;
 
   /** @param options the default of `code` follows from `kind` */
