@@ -37,6 +37,8 @@ export function listCauses(
       { state, text, zones, affectedZones: paths?.zones ?? [], finding: index, ...describeCauseOnset(since) },
     ];
   });
+  const hasUnreadDatabase = (zone: string | null) =>
+    status.unavailable.some((unread) => unread.zone === zone);
   // An unreadable IC database is also the reason why the zones are unknown.
   const reasons: { text: string; subject: Health; zone?: string; isUnreadable: boolean }[] = [
     ...listUnavailableIc(status).map((database) => ({
@@ -46,7 +48,7 @@ export function listCauses(
     })),
     ...status.zones.filter(isUnchecked).map((subject) => {
       const { text, zone } = subject;
-      return { text, subject, zone, isUnreadable: status.unavailable.some((unread) => unread.zone === zone) };
+      return { text, subject, zone, isUnreadable: hasUnreadDatabase(zone) };
     }),
     ...listTenantFaults(status)
       .filter(isUnchecked)
@@ -64,7 +66,11 @@ export function listCauses(
     for (const { subject } of group) if (isUnchecked(subject)) getOrCreate(gapBySubject, subject, () => gap);
     return gap;
   });
-  const all = [...faults, ...gaps, ...listPathCauses([...faults, ...gaps], paths, findings, muted)];
+  const all = [
+    ...faults,
+    ...gaps,
+    ...listPathCauses([...faults, ...gaps], paths, findings, muted, hasUnreadDatabase),
+  ];
   const sorted = HEALTH_STATES.flatMap((state) => all.filter((cause) => cause.state === state));
   const findReported = (member: "id" | "code", value: string | undefined) =>
     sorted.find(({ finding }) => finding !== undefined && findings[finding]?.[member] === value);
@@ -96,6 +102,7 @@ function listPathCauses(
   paths: readonly PathGroup[],
   findings: readonly DoctorFinding[],
   muted: readonly DoctorFinding[],
+  hasUnreadDatabase: (zone: string | null) => boolean,
 ): TopologyCause[] {
   const describeReporter = (cause: PathCause): CauseOnset & Pick<TopologyCause, "isMuted"> => {
     const ids = isFaultCause(cause) ? [getFaultId(cause), ...(cause.causedBy ?? [])] : [];
@@ -114,6 +121,8 @@ function listPathCauses(
         zones: [],
         affectedZones: [],
         ...describeReporter(cause),
+        ...(cause.cause === "zone-unavailable" &&
+          hasUnreadDatabase(cause.zone) && { isUnreadable: true as const }),
       }));
   return [
     ...(causes.some(breaksPaths) ? [] : explain("degraded", ({ verdict }) => isBroken(verdict))),
