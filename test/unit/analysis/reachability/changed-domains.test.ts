@@ -301,7 +301,7 @@ test.each<[ChangeName, number]>([
 ])("the selection among 40 domains after a change of %s needs %i searches", async (name, expected) => {
   const states = [buildState([], 40), buildState([[name, 2]], 40)] as const;
   const domains = groupDomains(states).flat();
-  expect(await countCallsOf("#followLinks", () => domains.filter(selectChangedDomains(...states)))).toBe(
+  expect(await countCallsOf("followLinks", () => domains.filter(selectChangedDomains(...states)))).toBe(
     expected,
   );
 });
