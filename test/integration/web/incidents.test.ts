@@ -249,8 +249,14 @@ test("thousands of incidents are paged and filtered, and an update keeps the fil
   const send = async (value: readonly Incident[]) => {
     const patch = JSON.stringify([{ op: "replace", path: "/incidents", value: { ...value } }]);
     const confirmation = JSON.stringify({ confirmedAt: new Date(), isOutdated: false });
-    const body = `event: incidents\ndata: ${patch}\n\nid: 1\nevent: current\ndata: ${confirmation}\n\n`;
-    await page.route(/api\/v1\/events/, (route) => route.fulfill({ contentType: "text/event-stream", body }));
+    const id = `${value.length}`;
+    // Like a monitor, send the patch only once. Each patch replaces the rows, and could do so during a click.
+    await page.route(/api\/v1\/events/, (route) => {
+      const isKnown = new URL(route.request().url()).searchParams.get("since") === id;
+      const missed = isKnown ? "" : `event: incidents\ndata: ${patch}\n\n`;
+      const body = `${missed}id: ${id}\nevent: current\ndata: ${confirmation}\n\n`;
+      return route.fulfill({ contentType: "text/event-stream", body });
+    });
     await page.locator(".incidents .note", { hasText: value.length.toLocaleString("en") }).waitFor();
   };
   const incidents = Array.from({ length: 5000 }, (_, n) => createIncident(n));
