@@ -1,5 +1,5 @@
 /**
- * Compares both builds of this checkout with OVN, and writes bench/RESULTS.md. Takes about an hour on two idle
+ * Compares both builds of this checkout with OVN, and writes bench/RESULTS.md. Allow two hours on two idle
  * cores. The sections with real packets require root.
  *
  *     [OVN_MAIN_ROOT=DIRECTORY [OVN_MAIN_COMMIT=HASH]] npm run bench [-- [--report=NAME,...] [--trial]]
