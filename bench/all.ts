@@ -1,5 +1,5 @@
 /**
- * Compares both builds of this checkout with OVN, and writes bench/RESULTS.md. Allow two hours on two idle
+ * Compares both builds of this checkout with OVN, and writes bench/RESULTS.md. Allow two to three hours on two idle
  * cores. The sections with real packets require root.
  *
  *     [OVN_MAIN_ROOT=DIRECTORY [OVN_MAIN_COMMIT=HASH]] npm run bench [-- [--report=NAME,...] [--trial]]
@@ -15,7 +15,7 @@ import { ROOT } from "#test/harness/programs/built-programs";
 import { selectEntries } from "./ctl/options.ts";
 import { reportCommands } from "./results/commands.ts";
 import { reportCloud, reportController, reportLogicalFlows } from "./results/controller.ts";
-import { reportDiagnosis, reportMonitor } from "./results/diagnosis.ts";
+import { reportManyRoutes, reportMonitor, reportRoutingDomain, reportTenants } from "./results/diagnosis.ts";
 import { reportDrain, reportFailover, reportGatewayPing } from "./results/gateways.ts";
 import { reportEndurance, reportIdleSync, reportLatency, reportManyZones } from "./results/operation.ts";
 import { describeRun, formatReport, parseSections } from "./results/report-file.ts";
@@ -50,11 +50,9 @@ const sections: readonly Section[] = [
     () => reportEndurance(trial ? 10_000 : 300_000, trial),
   ],
   ["Distant servers", ["latency"], () => reportLatency(scale(300))],
-  [
-    "Diagnosis of large deployments",
-    ["reachability", "tenants", "diagnostics"],
-    () => reportDiagnosis(runs, trial),
-  ],
+  ["Diagnosis of one large routing domain", ["reachability"], () => reportRoutingDomain(runs, trial)],
+  ["Diagnosis with many routes", ["diagnostics"], () => reportManyRoutes(runs, trial)],
+  ["Diagnosis with many tenants", ["tenants"], () => reportTenants(runs, trial)],
   ["The monitor and its web UI", ["monitor-changes", "web-ui"], () => reportMonitor(runs, trial)],
   ["Gateway failover", ["failover"], () => reportFailover(runs)],
   ["Gateway drain", ["drain"], () => reportDrain(runs)],

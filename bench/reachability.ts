@@ -11,6 +11,7 @@ import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
+import type { Usage } from "./ctl/measure.ts";
 import { formatUsageCells, listUsageColumns, measureMedianUsage } from "./ctl/measure.ts";
 import { printHead, printRow } from "./markdown.ts";
 import { ShapeDeployment } from "./reachability/deployment.ts";
@@ -41,9 +42,15 @@ async function measureRow(label: string, size: number, deployment: ShapeDeployme
     command: [join(checkout, "bin/ovn-icctl"), "status", "--fail-on=never", deployment.configOption],
   }));
   const usages = await measureMedianUsage(variants, Number(values.runs), Number(values["cpu-limit"]));
-  const { stdout = "" } = usages[0] ?? {};
-  const paths = /^Paths between zones: ([^;.]*)/m.exec(stdout)?.[1] ?? "";
-  printRow(label, paths, size, ...formatUsageCells(usages));
+  printRow(label, readPathCounts(usages[0]), size, ...formatUsageCells(usages));
+}
+
+/** Returns the path counts that `status` has printed, which show how much work the measurement covers. */
+function readPathCounts(usage: Usage | undefined): string {
+  if (usage === undefined || !Number.isFinite(usage.cpuSeconds)) return "stopped";
+  const counts = /^Paths [^:]*: ([^;.]*)/m.exec(usage.stdout)?.[1];
+  if (counts === undefined) throw new Error(`status has printed no path counts:\n${usage.stdout}`);
+  return counts;
 }
 
 async function measureShape(shape: Shape, size: number, directory: string): Promise<void> {

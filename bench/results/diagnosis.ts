@@ -1,8 +1,8 @@
 /** The sections of RESULTS.md about the diagnostic commands, which OVN does not have. */
 import { readTables } from "./run-benchmark.ts";
 
-/** Measures large deployments, or tiny ones in a trial, and returns the section's text. */
-export function reportDiagnosis(runs: number, isTrial: boolean): string {
+/** Measures `status` in one large routing domain, and returns the section's text. */
+export function reportRoutingDomain(runs: number, isTrial: boolean): string {
   const measureShapes = (shapes: string, sizes: string) =>
     readTables(
       "reachability",
@@ -11,28 +11,34 @@ export function reportDiagnosis(runs: number, isTrial: boolean): string {
       `--sizes=${isTrial ? 3 : sizes}`,
       "--no-outage",
     );
+  return `\`status\` runs on Node.js, in a deployment with two zones. *Size* is the number of routers of each zone on one transit switch. They form a full mesh,
+or route tags separate them into tenants, which can also reach one shared service. Each value is a median.
+
+${measureShapes("routers", "100")}
+
+${measureShapes("tags,tags-service", "100,300")}`;
+}
+
+/** Measures commands with many tenants, and returns the section's text. */
+export function reportTenants(runs: number, isTrial: boolean): string {
   const tenants = `--tenants=${isTrial ? 3 : 1000}`;
   const commands = "--only=status,status-switch,list,drain";
   const measureTenants = (...options: string[]) =>
     readTables("tenants", `--runs=${runs}`, tenants, "--vms-on-gateways", commands, ...options);
-  return `OVN has no such commands. They run on Node.js. Each value is the median of the CPU time or of the peak memory.
-
-\`status\` in one routing domain with two zones. *Size* is the number of routers of each zone on one transit switch. They form a full mesh,
-or route tags separate them into tenants, which can also reach one shared service.
-
-${measureShapes("routers", "100")}
-
-${measureShapes("tags,tags-service", "100,300")}
-
-Tenants with their own transit switches in three zones. Each tenant has 20 VMs per zone, which run on the gateways.
+  return `Tenants with their own transit switches in three zones. Each tenant has 20 VMs per zone, which run on the gateways.
+The commands run on Node.js, and each value is a median.
 
 ${measureTenants()}
 
 The same tenants with a provider network. Each router also has a gateway port with SNAT, on one provider switch in each zone.
 
-${measureTenants("--provider")}
+${measureTenants("--provider")}`;
+}
 
-IC-SB has 50 zones on 200 transit switches, with 100,000 routes. One zone is configured, and has learned all routes. These are elapsed times.
+/** Measures commands with many zones and routes, and returns the section's text. */
+export function reportManyRoutes(runs: number, isTrial: boolean): string {
+  return `IC-SB has 50 zones on 200 transit switches, with 100,000 routes. One zone is configured, and has learned all routes.
+The commands of ovn-ic-tools run on Node.js. The times are medians of the elapsed time.
 
 ${readTables("diagnostics", `--runs=${runs}`, `--routes=${isTrial ? 1000 : 100_000}`)}`;
 }

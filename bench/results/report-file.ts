@@ -16,7 +16,7 @@ builds of ovn-ic-tools. Each value is a median, followed by the range in parenth
 
 A ratio divides the median of ovn-ic-tools by that of OVN. **Below 1, ovn-ic-tools is faster or smaller. Above 1, OVN is.**
 Where the ranges overlap, the difference may be noise. The controller of OVN main is incremental, and those of the releases up to 26.09 are not.
-A comparison with a release therefore does not apply to main.
+A comparison with a release therefore does not apply to main. The speed of the machine can vary between runs, so compare times only within one table.
 
 Each controller run begins with a cold start, in which the zone learns all routes for the first time. A change is timed from its commit request
 until its effect is in the other database. Memory is the resident size of the process.`;
