@@ -64,6 +64,13 @@ const RUNS_LONG_FILES = process.argv.some((word) => word.includes(".long.test"))
 if (RUNS_LONG_FILES || Number(process.env.OVSDB_TEST_FULL) > 0 || process.argv.includes("package"))
   process.env.OVSDB_TEST_LONG_TIMEOUTS = "1";
 
+/**
+ * Many tests of the remainder wait for timers, so fewer workers would leave the cores idle. More would only slow down
+ * each test, which has up to twenty child processes. The fast tier rarely waits, and each further worker has to load
+ * and optimize the sources again.
+ */
+const WORKERS_PER_CORE = process.env.OVSDB_TEST_TIER === "fast" ? 1.5 : 2.5;
+
 /** The test files that this run omits. A file `*.long.test.ts` runs only if the command line names it. */
 const OMITTED = [
   ...listFilesOutsideTier(process.env.OVSDB_TEST_TIER ?? "all"),
@@ -128,9 +135,7 @@ export default defineConfig({
   test: {
     pool: "forks",
     execArgv: V8_OPTIONS,
-    // Many tests wait for timers, so fewer workers would leave the cores idle. More would only slow down each
-    // test, which has up to twenty child processes.
-    maxWorkers: Math.min(Math.ceil(2.5 * availableParallelism()), 12),
+    maxWorkers: Math.min(Math.ceil(WORKERS_PER_CORE * availableParallelism()), 12),
     sequence: { sequencer: LongestFirst },
     // The timeouts are meant only to detect hangs, so they are long enough for a busy machine.
     testTimeout: 120_000,
