@@ -118,6 +118,7 @@ class LongestFirst extends BaseSequencer {
       "test/e2e",
       "test/faults",
       "test/integration",
+      "test/unit/operations",
       "test/unit",
     ];
     const place = ({ project, moduleId }: TestSpecification) =>
