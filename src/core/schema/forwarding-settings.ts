@@ -145,7 +145,7 @@ export const OPTION_CLASSES: Readonly<Record<string, SettingClasses>> = {
   },
   Logical_Router_Port: {
     modelled: `route_table gateway_mtu interconn-tr requested-chassis requested-tnl-key dynamic-routing*
-      redirect-type`,
+      redirect-type centralize_routing`,
     irrelevant: "mcast_* prefix_delegation prefix gateway_mtu_bypass ic-* dhcpv4_primary_ip",
     unsupported: "reside-on-redirect-chassis routing-protocol-redirect routing-protocols requested-encap-ip",
   },

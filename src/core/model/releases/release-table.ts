@@ -76,6 +76,8 @@ export const NORTHD_BEHAVIORS = {
    * binding `cr-SWITCHPORT`.
    */
   "redirects-switch-port": { since: ["24.03.6", "24.09.0"], source: "Port_Binding in 23.03.1 and 26.03.1" },
+  /** That redirection needs `options:centralize_routing` on the router port. */
+  "redirection-needs-option": { until: ["25.03.0"], source: "commit c71383f85; packets on 24.03.9" },
   /** A `src-ip` route without a route table applies to all route tables. */
   "source-route-in-all-tables": { until: ["25.03.0"], source: "lr_in_ip_routing in 24.03.9 and 25.03.0" },
   /** The policy action `redirect` exists. It sends a packet through `output_port` to the next hop of its route. */

@@ -141,6 +141,8 @@ export const ROUTE_TABLE_OPTION = routerPortOptions.string("route_table");
 export const GATEWAY_MTU_OPTION = routerPortOptions.string("gateway_mtu");
 /** How packets reach the gateway chassis: `overlay` or `bridged`. */
 export const REDIRECT_TYPE_OPTION = routerPortOptions.string("redirect-type", "none");
+/** Makes the port's switch send the router's traffic to the gateway chassis. From OVN 25.03, that needs no option. */
+export const CENTRALIZE_ROUTING_OPTION = routerPortOptions.boolean("centralize_routing");
 /** Routes the packets of the port's network on the chassis of the router's only gateway port. */
 export const RESIDE_ON_GATEWAY_OPTION = routerPortOptions.boolean("reside-on-redirect-chassis");
 /** Stops ovn-controller from learning dynamic routes at the port. */

@@ -20,6 +20,7 @@ import { hasBehavior } from "#core/model/releases/releases";
 import { isExternalPort } from "#core/model/routing/next-hops";
 import { findPeerRouterPort, findPortSwitch } from "#core/model/workloads/switch-ports";
 import {
+  CENTRALIZE_ROUTING_OPTION,
   PEER_OPTION,
   REQUESTED_CHASSIS_OPTION,
   ROUTER_CHASSIS_OPTION,
@@ -156,13 +157,20 @@ function writeSwitchRedirectBinding(
   const parent = findPortSwitch(view, port);
   const peer = findRedirectedPort(view, port);
   // A vendor's build can have the behavior before its release.
-  const isSupported = hasBehavior(view, "redirects-switch-port") || view.sbIndexes.portByName.has(name);
-  if (parent !== undefined && peer !== undefined && isSupported)
+  const isBackported = original.sbIndexes.portByName.has(name) && !enablesRedirection(original, peer?.name);
+  if (parent !== undefined && peer !== undefined && (isBackported || enablesRedirection(view, peer.name)))
     writer.write(name, parent._uuid, "logical-switch", {
       type: "chassisredirect",
       chassis: selectActiveChassis(view, original, peer),
     });
   else writer.remove(name);
+}
+
+/** Checks whether the zone's release and the options of a router port let its switch redirect the router's traffic. */
+function enablesRedirection(view: ZoneView, routerPort: string | undefined): boolean {
+  if (!hasBehavior(view, "redirects-switch-port")) return false;
+  const port = view.nbIndexes.routerPortByName.get(routerPort);
+  return !hasBehavior(view, "redirection-needs-option") || CENTRALIZE_ROUTING_OPTION.get(port);
 }
 
 /** Returns the peer of a switch port if that is the only gateway port of its router, and the switch has no localnet port. */
@@ -199,7 +207,8 @@ function serializeRouterPort(view: ZoneView, name: string): string {
   const { mac, networks } = port;
   const gateways = listAssignedGateways(view, port).map(({ chassis, priority }) => [chassis, priority]);
   const pins = [ROUTER_CHASSIS_OPTION.get(router), REQUESTED_CHASSIS_OPTION.get(port)];
-  return JSON.stringify([name, mac, networks, gateways, router?.enabled, pins]);
+  const isCentralized = CENTRALIZE_ROUTING_OPTION.get(port);
+  return JSON.stringify([name, mac, networks, gateways, router?.enabled, pins, isCentralized]);
 }
 
 /**

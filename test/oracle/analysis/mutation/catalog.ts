@@ -578,6 +578,9 @@ export const UNMUTATED_SETTINGS: Readonly<Record<string, readonly string[]>> = {
     "nb.Logical_Switch.other_config:broadcast-arps-to-all-routers",
   ],
   "only a mark has an effect, which needs OVN 24.03 and always makes the verdict unknown": ["nb.QoS.*"],
+  "only OVN 24.03 and 24.09 read it, and the oracle runs neither": [
+    "nb.Logical_Router_Port.options:centralize_routing",
+  ],
   "deleting a member changes it": ["nb.Logical_Router.ports", "nb.HA_Chassis_Group.ha_chassis"],
   "a chassis setting changes it, and ovn-controller reverts a direct change": [
     "sb.Chassis.encaps",

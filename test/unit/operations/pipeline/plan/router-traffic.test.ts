@@ -6,6 +6,7 @@ import { listHosts } from "#analysis/reachability/losses/router-hosts";
 import { findRedirectChassis } from "#core/model/gateways/chassis";
 import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import { formatAddress } from "#core/net/prefix";
+import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { Manifest } from "#operations/manifest/index";
 import { createSignerFinder } from "#operations/manifest/waiver-signers";
 import { planChange, SimulatedDeployment } from "#operations/pipeline/index";
@@ -143,11 +144,15 @@ const clearGateways = (port: string): DatabaseEdit<"nb"> => ({
   },
 });
 
-const addGateway = (port: string): DatabaseEdit<"nb"> => ({
+const addGateway = (port: string, gateway = "gw1", priority = 0): DatabaseEdit<"nb"> => ({
   database: "nb",
   zone: "az1",
   fill: (txn) => {
-    const chassis = txn.insert("Gateway_Chassis", { name: "second", chassis_name: "gw1" });
+    const chassis = txn.insert("Gateway_Chassis", {
+      name: `${port}-second`,
+      chassis_name: gateway,
+      priority,
+    });
     for (const { _uuid } of txn.find("Logical_Router_Port", "name", port))
       txn.update("Logical_Router_Port", _uuid, { gateway_chassis: [chassis] });
   },
@@ -253,34 +258,79 @@ test("a second gateway port does not silently separate two routers on different 
   expect(paths.map(({ grade }) => grade)).toContain("closed");
 });
 
-test.each([
-  ["26.03.1", "gw3"],
-  ["24.03.6", "gw3"],
-  ["24.03.5", undefined],
-])("the simulation redirects the switch port of an only gateway port on %s", async (release, chassis) => {
-  const simulate = async (edit: DatabaseEdit<"nb">, before: typeof start) => {
-    const simulation = new SimulatedDeployment(before);
-    await simulation.apply(edit);
-    await simulation.converge();
-    const state = simulation.getState();
-    const { view } = requireZone(state);
-    return {
-      state,
-      redirects: ["outer-lre", "ts1-new"].map((name) => findRedirectChassis(view, name)?.name),
-    };
-  };
-  const start = buildState([EDGE, setRelease(1, release)]);
-  const attached = await simulate(attach("lre", "gw3"), start);
-  expect(attached.redirects).toEqual([undefined, undefined]);
-  expect((await simulate(clearGateways("lre-outer"), attached.state)).redirects).toEqual([
-    undefined,
-    chassis,
-  ]);
-  expect((await simulate(clearGateways("new"), attached.state)).redirects).toEqual([
-    chassis && "gw1",
-    undefined,
-  ]);
+const centralize = (value: string): DatabaseEdit<"nb"> => ({
+  database: "nb",
+  zone: "az1",
+  fill: (txn) => {
+    for (const name of ["lre-outer", "new"])
+      for (const { _uuid } of txn.find("Logical_Router_Port", "name", name))
+        txn.update("Logical_Router_Port", _uuid, { options: new Map([["centralize_routing", value]]) });
+  },
 });
+
+/** Applies edits, and returns the chassis to which the switch ports of lre are redirected. */
+async function simulateRedirects(before: DeploymentState, ...edits: DatabaseEdit<"nb">[]) {
+  const simulation = new SimulatedDeployment(before);
+  for (const edit of edits) await simulation.apply(edit);
+  await simulation.converge();
+  const state = simulation.getState();
+  const { view } = requireZone(state);
+  return { state, redirects: ["outer-lre", "ts1-new"].map((name) => findRedirectChassis(view, name)?.name) };
+}
+
+test.each([
+  ["25.03.0", "false", "gw3"],
+  ["24.09.3", "false", undefined],
+  ["24.03.6", "false", undefined],
+  ["24.03.6", "true", "gw3"],
+  ["24.03.5", "true", undefined],
+])(
+  "on %s with centralize_routing=%s, the switch port of an only gateway port is redirected to %s",
+  async (release, option, chassis) => {
+    const start = buildState([EDGE, setRelease(1, release)]);
+    const { state, redirects } = await simulateRedirects(start, attach("lre", "gw3"), centralize(option));
+    expect(redirects).toEqual([undefined, undefined]);
+    const clear = async (port: string) => (await simulateRedirects(state, clearGateways(port))).redirects;
+    expect(await clear("lre-outer")).toEqual([undefined, chassis]);
+    expect(await clear("new")).toEqual([chassis && "gw1", undefined]);
+  },
+);
+
+test("on 24.03, the redirection of a switch port follows a change of centralize_routing", async () => {
+  const option = setRouterPort(1, "lre-outer", { options: { centralize_routing: "true" } });
+  const start = buildState([EDGE, option, setRelease(1, "24.03.9")]);
+  const disabled = await simulateRedirects(start, centralize("false"));
+  expect(disabled.redirects[0]).toBeUndefined();
+  expect((await simulateRedirects(disabled.state, centralize("true"))).redirects[0]).toBe("gw1");
+});
+
+test("a switch port that is redirected before its release follows its gateway", async () => {
+  const start = buildState([EDGE, setRelease(1, "24.03.5")]);
+  expect((await simulateRedirects(start, addGateway("lre-outer", "gw3"))).redirects[0]).toBe("gw3");
+});
+
+test.each([
+  ["24.03.9", true],
+  ["25.03.0", false],
+])(
+  "on %s, moving one of two routers of a zone to another gateway is refused: %s",
+  async (release, isRefused) => {
+    const start = buildState([
+      createDeploymentWithVms,
+      setRelease(1, release),
+      addChassis("hv5", "hypervisor"),
+      addChassis("gw3", "registered"),
+      addDatapath("Logical_Router", "lrn"),
+      addDatapath("Logical_Switch", "far"),
+      connect("lrn", "far", "10.7.0.1/24"),
+      addVm("client", "far", "10.7.0.2", "hv5"),
+    ]);
+    const { state } = await simulateRedirects(start, attach("lrn"));
+    const edits = [addGateway("new", "gw3"), addGateway("lr1-ts1", "gw1", 5)];
+    const { errors } = await planChange(state, { edits });
+    expect(errors.some(({ code }) => code === "IC0428")).toBe(isRefused);
+  },
+);
 
 test.each([
   ["26.09.0", "broken"],
