@@ -5,12 +5,12 @@ import type { ChangeVerdict, SimulatedChange } from "#analysis/fixes/simulated-c
 import type { FaultId } from "#core/model/diagnostics/faults";
 import { getFaultId } from "#core/model/diagnostics/faults";
 import { joinKey, memoizeByIdentity } from "#core/model/index";
-import { formatCountedNoun } from "#core/util/counted-noun";
 import { yieldToIo } from "#core/util/event-loop";
 import { groupByKeys } from "#core/util/group-by";
 import type { Hint, Problem } from "#core/util/problem";
 import { SEVERITIES } from "#core/util/severity";
 import type { DeploymentState } from "#deployment/state/deployment-state";
+import { describePathCount } from "../paths/descriptions.ts";
 import { isFaultCause } from "../paths/paths.ts";
 import { createTotalLossTest } from "../paths/total-loss.ts";
 import type { NewlyBrokenPaths, PathPrediction } from "../reachability/index.ts";
@@ -252,8 +252,7 @@ function isAddressConflict({ code }: DoctorFinding): boolean {
 
 function describeWithPaths({ text, paths }: DoctorFinding): string {
   if (paths === undefined) return text;
-  const example = `${paths.example}${paths.count > 1 ? ", ..." : ""}`;
-  return `${formatCountedNoun(paths.count, "path")} (${example}) would be broken: ${text}`;
+  return `${describePathCount(paths.count, paths.example)} would be broken: ${text}`;
 }
 
 /** Returns the fixes that set an option. The rows of other fixes may exist only in the simulation. */

@@ -82,6 +82,11 @@ export function describePathSet({ sources, destinations }: PathSet): string {
   return `${describeNetworks(sources)} to ${describeNetworks(destinations)}`;
 }
 
+/** Describes a number of paths, with the result of `describePathSet` for some of them: `2 paths (EXAMPLE, ...)`. */
+export function describePathCount(count: number, example: string): string {
+  return `${formatCountedNoun(count, "path")} (${example}${count > 1 ? ", ..." : ""})`;
+}
+
 /** Like `describePathSet`, with all networks. */
 export function describeAllPaths({ sources, destinations }: PathSet): string {
   return [sources, destinations].map((end) => describeNetworks(end, (all) => all.join(", "))).join(" to ");

@@ -58,7 +58,7 @@ export type { ZoneChange } from "./idle-zones.ts";
 export type { RouterLoss } from "./losses/router-losses.ts";
 export { findRouterLosses } from "./losses/router-losses.ts";
 export type { DomainFilter } from "./probed-paths.ts";
-export type { NewlyBrokenPaths, PathPrediction } from "./reachability.ts";
+export type { ClosedPaths, NewlyBrokenPaths, PathPrediction } from "./reachability.ts";
 export { predictReachability, predictZoneChange } from "./reachability.ts";
 export type { RouterPair } from "./router-pairs.ts";
 export { dependsOnMovedPort } from "./sharing/gateway-moves.ts";

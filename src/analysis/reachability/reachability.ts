@@ -43,6 +43,7 @@ import { omitObservedFaults } from "../trace/index.ts";
 import { restrictBackendLosses } from "./backends.ts";
 import { selectComparedDomains } from "./compared-domains.ts";
 import type { DomainState } from "./ends/domains.ts";
+import type { PathRouter } from "./ends/end-groups.ts";
 import { usesInterconnection } from "./ends/local-paths.ts";
 import type { SharedPairs, ZoneChange } from "./idle-zones.ts";
 import { sharePairsOfIdleZones } from "./idle-zones.ts";
@@ -177,7 +178,8 @@ export function* compareReachabilityInSteps(
 ): Steps<ReachabilityChange[]> {
   const prepare = (state: DeploymentState) => omitObservedFaults(omitIgnoredOptions(state.withOptionalIc()));
   const states = [prepare(omitRowsOfPeers(before, after)), prepare(after)] as const;
-  return listChanges(states, yield* probePairs(states, selectComparedDomains(states)));
+  const pairs = yield* probePairs(states, selectComparedDomains(states));
+  return comparePairs(states, pairs).flatMap(({ changes }) => changes);
 }
 
 /**
@@ -196,16 +198,17 @@ function omitRowsOfPeers(baseline: DeploymentState, { zones }: DeploymentState):
   );
 }
 
-function listChanges(states: ComparedStates, pairs: readonly ProbedPair[]): ReachabilityChange[] {
+function comparePairs(states: ComparedStates, pairs: readonly ProbedPair[]) {
   const grader = new LossGrader(states);
   return withMemoizationInBoth(states, () =>
-    pairs.flatMap((pair) =>
-      pair.paths.flatMap((paths) =>
+    pairs.map((pair) => ({
+      pair,
+      changes: pair.paths.flatMap((paths) =>
         comparePaths(paths)
           .flatMap((change) => grader.grade(pair, paths, change))
           .map((change) => withholdDelivery(change, paths)),
       ),
-    ),
+    })),
   );
 }
 
@@ -226,9 +229,16 @@ export interface NewlyBrokenPaths extends PathGroup {
   readonly wasUsed: boolean;
 }
 
+/** A loss with the grade `closed`, and the routers at its ends. A router is null for a VM, or if it is not known. */
+export interface ClosedPaths extends ReachabilityChange {
+  readonly from: PathRouter | null;
+  readonly to: PathRouter | null;
+}
+
 /** The result of `predictReachability`. */
 export interface PathPrediction {
   readonly changes: readonly ReachabilityChange[];
+  readonly closed: readonly ClosedPaths[];
   readonly broken: readonly NewlyBrokenPaths[];
   readonly routed: readonly RouterPair[];
 }
@@ -294,8 +304,14 @@ export function predictZoneChange(
 /** Compares the results of pairs that were probed in two states. */
 export function buildPrediction(states: ComparedStates, all: readonly ProbedPair[]): PathPrediction {
   const pairs = all.map((pair) => ({ ...pair, paths: pair.paths.filter(mayDiffer) }));
+  const compared = comparePairs(states, pairs);
   return {
-    changes: listChanges(states, pairs),
+    changes: compared.flatMap(({ changes }) => changes),
+    closed: compared.flatMap(({ pair: { from, to }, changes }) =>
+      changes
+        .filter(({ grade }) => grade === "closed")
+        .map((change) => ({ ...change, from: from.router, to: to.router })),
+    ),
     broken: pairs.flatMap(({ paths }) => paths.flatMap((own) => findNewlyBrokenPaths(states[0], own))),
     routed: listRoutedPairs(all),
   };

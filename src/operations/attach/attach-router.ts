@@ -34,7 +34,11 @@ export async function attachRouter(
     const scopes = [{ zone: context.zone, router: context.router, transit: spec.transit }];
     const result = await applyChange(
       session,
-      async () => ({ ...(await plan(context, spec.transit, toLocalNames(context, spec))), scopes }),
+      async () => ({
+        ...(await plan(context, spec.transit, toLocalNames(context, spec))),
+        scopes,
+        refusesClosedPaths: true,
+      }),
       options,
     );
     return { ...result, zone: context.zone, router: context.router };

@@ -318,6 +318,7 @@ async function buildRequest(
   return {
     drift,
     edits,
+    refusesClosedPaths: true,
     errors: [
       ...errors.flat().map((error) => addSourceHint(error, options)),
       ...findSharedGroupErrors(claims),

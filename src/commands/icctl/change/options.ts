@@ -63,7 +63,7 @@ export function addPlanOptions(command: Command): Command {
   return command
     .option(
       "--allow <REASON>",
-      "Accept one reason for a refusal: a finding's identity or code, join-domains[:NAMES], replace-manifest=NAME, router-traffic=ZONE/ROUTER, cron-zone=NAME or unreachable-zone=NAME; repeatable",
+      "Accept one reason for a refusal: a finding's identity or code, join-domains[:NAMES], replace-manifest=NAME, router-traffic=ZONE/ROUTER, closed-paths=ZONE[/ROUTER], cron-zone=NAME or unreachable-zone=NAME; repeatable",
       collectNames,
     )
     .option("--force", "Apply the changes even if validation fails")

@@ -136,6 +136,8 @@ export interface ChangeRequest {
   readonly errors?: readonly Refusal[];
   /** Finds further `errors` in the state on which the change is planned, so that both share the traces of its paths. */
   readonly findErrors?: (deployment: DeploymentState) => readonly Refusal[];
+  /** Whether closing a working path is an error, unless the path is a leak. Default: false. */
+  readonly refusesClosedPaths?: boolean;
   readonly waivers?: DeclaredWaivers;
   readonly warnings?: readonly Problem[];
   /** Problems that remain after the change and that the operator must correct. They cause exit status 2. */
@@ -213,6 +215,8 @@ export interface PredictedOutcome {
   /** The state when the controllers have propagated the change. */
   readonly after: ForwardingState;
   readonly diff: ForwardingDiff;
+  /** The rows of `after`, for which `analyzeReachability` has the affected paths. Absent if no path was traced. */
+  readonly traced?: DeploymentState;
   readonly retiredZones: readonly string[];
   /** The rows that the controllers must write. */
   readonly writes: readonly ControllerWrite[];

@@ -407,7 +407,7 @@ function sortRouters({ from, to }: RouterPair) {
  * Checks whether two lists have no common item. Returns false if either is empty: a router without tags, for
  * example, is not known to belong to a different tenant.
  */
-function areDisjoint(a: readonly string[], b: readonly string[]): boolean {
+export function areDisjoint(a: readonly string[], b: readonly string[]): boolean {
   return a.length > 0 && b.length > 0 && !a.some((item) => b.includes(item));
 }
 

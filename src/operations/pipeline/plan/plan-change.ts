@@ -27,6 +27,7 @@ import { SimulatedDeployment } from "../simulate/simulated-deployment.ts";
 import { simulateUndrain } from "../simulate/zone-drain.ts";
 import { findAttachmentWarnings, findDownTunnelWarnings } from "./attachment-warnings.ts";
 import type { ChangePlan, ChangeRequest, PlanStep } from "./change.ts";
+import { findClosedPathErrors } from "./closed-paths.ts";
 import { classifyComponents, listBusyComponents } from "./components.ts";
 import type { LocatedJoin } from "./domain-joins.ts";
 import { findDomainJoins } from "./domain-joins.ts";
@@ -236,6 +237,9 @@ async function planInState(
       ...(converged ? [] : [createNotConvergingProblem()]),
       ...diagnosis.errors,
       ...(request.gatewayDrain ? [] : routerLosses),
+      ...(request.refusesClosedPaths && paths
+        ? findClosedPathErrors([before, after], steps, paths.closed, diagnosis.refusedFaults)
+        : []),
       ...findRecordedFaultErrors(unscoped, paths?.changes ?? [], muted),
       ...unknown.filter((zone) => request.requiresPeers || !isPeer(zone)).map(createUnreadableZoneError),
     ],
@@ -259,6 +263,7 @@ async function planInState(
       before: current,
       after: forwarding,
       ...work,
+      ...(paths && { traced: after }),
       gatewayPorts: [...diff.removed.values()].flatMap(({ kind, name }) => (kind === "gateway" ? name : [])),
       listKnownProblems: diagnosis.listKnown,
       configuredRows: new Set(),

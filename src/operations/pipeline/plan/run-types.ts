@@ -160,6 +160,7 @@ export interface ChangeOptions<Plan extends PreparedPlan = EditPlan> {
    * - a `DomainJoin.waiver`, or `join-domains` for all joins: the plan may connect tenants, which `force` does not allow
    * - `replace-manifest=NAME`: this manifest may list only objects that its name does not own yet
    * - `router-traffic=ZONE/ROUTER`: the plan may stop traffic of this router that needs no transit
+   * - `closed-paths=ZONE/ROUTER` or `closed-paths=ZONE`: the edits of this router, or of this zone's options, may close paths
    * - `unreachable-zone=NAME`: the plan may affect this zone although it cannot be read
    * - `cron-zone=NAME`: the plan may interrupt working traffic until this zone's next run from cron
    */

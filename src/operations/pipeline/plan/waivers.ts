@@ -9,6 +9,7 @@ export const JOIN_DOMAINS_WAIVER = "join-domains";
 /** The start of the reason that lets a manifest prune all objects of its name, which follows. */
 export const REPLACE_MANIFEST_PREFIX = "replace-manifest=";
 const ROUTER_TRAFFIC_PREFIX = "router-traffic=";
+const CLOSED_PATHS_PREFIX = "closed-paths=";
 const ZONE_PREFIX = "unreachable-zone=";
 const CRON_PREFIX = "cron-zone=";
 /** The starts of the complete identities, except those of findings, and the placeholders for their rest. */
@@ -16,6 +17,7 @@ const FORMS = [
   [`${JOIN_DOMAINS_WAIVER}:`, "NAMES"],
   [REPLACE_MANIFEST_PREFIX, "NAME"],
   [ROUTER_TRAFFIC_PREFIX, "ZONE/ROUTER"],
+  [CLOSED_PATHS_PREFIX, "ZONE[/ROUTER]"],
   [CRON_PREFIX, "NAME"],
   [ZONE_PREFIX, "NAME"],
 ] as const;
@@ -57,6 +59,11 @@ export function getCronWaiver(zone: string): string {
 /** Returns the reason that lets a change stop traffic of a router that needs no transit. */
 export function getRouterTrafficWaiver(zone: string, router: string): string {
   return `${ROUTER_TRAFFIC_PREFIX}${zone}/${router}`;
+}
+
+/** Returns the reason that lets a change close paths by editing `ZONE/ROUTER`, or the options of `ZONE`. */
+export function getClosedPathsWaiver(edited: string): string {
+  return CLOSED_PATHS_PREFIX + edited;
 }
 
 export function listWaivedZones(allow: readonly string[] = []): string[] {

@@ -45,7 +45,11 @@ test("a plan shows the endpoint, old and new values, totals and impact, and is t
     "  the monitor will report a failure: the change closes 2 paths",
     "",
   ].join("\n");
-  const command = "attach az1/lr1 ts1 --learn=192.168.0.0/16";
+  const filter = "attach az1/lr1 ts1 --learn=192.168.0.0/16";
+  const waiver = "--allow closed-paths=az1/lr1";
+  expect(await run(`${filter} --yes`)).toMatchObject({ stderr: expect.stringContaining(waiver), status: 1 });
+  expect(await run(`${filter} --dry-run --force`)).toMatchObject({ status: 2 });
+  const command = `${filter} ${waiver}`;
   expect(await run(`${command} --dry-run`)).toMatchObject({ stdout: plan, status: 2 });
   expect(await listLearnedRoutes(sandbox, "az1")).toHaveLength(1);
   expect(await run(`${command} --yes`)).toMatchObject({

@@ -146,7 +146,10 @@ test.each([
   const spec = { ...link, zone: "az2", learn: [prefix] };
   const limits = createExpiringLimits(/^verification: .*which was not planned/);
   await using expiring = await ChangeSession.open(session.endpoints, limits);
-  const { verification } = await library.attachRouter(expiring, spec, { reporter: { onCommitted } });
+  const { verification } = await library.attachRouter(expiring, spec, {
+    allow: ["closed-paths=az2/lr1"],
+    reporter: { onCommitted },
+  });
   expect(verification).toMatchObject({
     result: "failed",
     findings: [{ text: "az1 loses 1 route via ts1, which was not planned" }],

@@ -55,7 +55,7 @@ test("an additional address, a removal and a change to a broken port need no wai
   await useCron("az2");
   const harmless = [
     `${ATTACH} --address 169.254.100.1/24 --address fd00::1/64`,
-    `${ATTACH} --learn 192.168.0.0/16`,
+    `${ATTACH} --learn 192.168.0.0/16 --allow closed-paths=az1/lr1`,
     "detach az1/lr1 ts1",
     "az drain az1",
   ];

@@ -29,7 +29,7 @@ async function startDeployment() {
 }
 
 const SOURCES = { snapshot: "DIR/state.snap", "database-files": "DIR/files" };
-const FILTER = "attach az1/lr1 ts1 --learn 10.9.0.0/16";
+const FILTER = "attach az1/lr1 ts1 --learn 10.9.0.0/16 --allow closed-paths=az1/lr1";
 
 test("a dry run on files equals the live one, needs no server, and saves a plan that applies", async () => {
   const { sandbox, run, save, plan } = await startDeployment();

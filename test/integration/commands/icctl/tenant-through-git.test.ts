@@ -84,7 +84,7 @@ test("each commit from onboarding to offboarding is checked offline", {
   commit(formatTenant("169.254.77.0/24", { options: { "ic-route-filter-learn": "10.9.0.0/16" } }));
   expect(await check(tenants, "--prune")).toMatchObject([
     1,
-    { status: "refused", errors: [{ code: "IC0651" }] },
+    { status: "refused", errors: [{ code: "IC0651" }, { waiver: "closed-paths=az1/red" }] },
   ]);
   git("revert", "--no-edit", "HEAD");
   await expectNoDrift();

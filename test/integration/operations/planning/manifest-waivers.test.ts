@@ -276,3 +276,22 @@ test.each([
       message: expect.stringContaining(`red.allow.0.${key}: `),
     });
 });
+
+test("the waiver of closed paths accepts only the edits of its own router or zone", async () => {
+  await reset();
+  const mistype = (name: string) =>
+    tenant(name, { [`ts-${name}`]: { options: { "ic-route-filter-learn": "10.250.0.0/24" } } });
+  const deny: Manifest = {
+    ...ZONE_WIDE,
+    zones: { az1: { options: { "ic-route-denylist": "10.1.2.0/24" } } },
+  };
+  const listRefused = async (...manifests: Manifest[]) =>
+    (await plan(manifests)).errors.flatMap(({ waiver = "" }) =>
+      waiver.startsWith("closed-paths=") ? waiver : [],
+    );
+  const red = allow(mistype("red"), "closed-paths=az1/red");
+  expect(await listRefused(mistype("red"), BLUE, GREEN)).toEqual(["closed-paths=az1/red"]);
+  expect(await listRefused(red, mistype("blue"), GREEN)).toEqual(["closed-paths=az1/blue"]);
+  expect(await listRefused(RED, BLUE, GREEN, deny)).toEqual(["closed-paths=az1"]);
+  expect(await listRefused(RED, BLUE, GREEN, allow(deny, "closed-paths=az1"))).toEqual([]);
+});

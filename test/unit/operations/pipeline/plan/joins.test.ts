@@ -2,176 +2,34 @@
 
 import { expect, test } from "vitest";
 import { analyzeReachability, predictReachability } from "#analysis/reachability/index";
-import type { DatabaseEdit } from "#core/model/tables/database-edit";
-import type { DeploymentDumps } from "#deployment/state/deployment-state";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { planChange } from "#operations/pipeline/index";
 import { isWaived, selectOverride } from "#operations/pipeline/plan/waivers";
-import { SimulatedDeployment } from "#operations/pipeline/simulate/simulated-deployment";
-import { setZoneDrained } from "#operations/pipeline/simulate/zone-drain";
-import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 import { addColumn } from "#test/harness/analysis/newer-schema";
-
-type Options = Readonly<Record<string, string>>;
-type Edit = DatabaseEdit<"nb">;
-
-/** The zone of each router, and the number N of its network 10.N.0.0/24. */
-const ROUTERS = {
-  red: ["az1", 11],
-  blue: ["az1", 22],
-  green: ["az2", 33],
-  gray: ["az1", 44],
-  service: ["az2", 99],
-} as const;
-type Name = keyof typeof ROUTERS;
-
-const FILTER = "ic-route-filter-learn";
-const RULES = "ic-route-learn-tag-rules";
-const ONLY_SERVICE = { [FILTER]: "10.99.0.0/24" };
-const tagged = (tag: string, allowed = tag) => ({ "ic-route-tag": tag, [RULES]: `allow:${allowed}` });
-
-const edit = (name: Name, fill: Edit["fill"]): Edit => ({ database: "nb", zone: ROUTERS[name][0], fill });
-
-/** Adds a port to a router, and connects it to a switch. The switch is created if it does not exist. */
-function connect(name: Name, ls: string, network: string, options: Options = {}, owner?: string): Edit {
-  const [zone, n] = ROUTERS[name];
-  return edit(name, (txn) => {
-    const gateway = { name: `${name}-${ls}`, chassis_name: zone.replace("az", "gw") };
-    const routerPort = txn.insert("Logical_Router_Port", {
-      name: `${name}-${ls}`,
-      mac: `0a:00:00:00:${n}:01`,
-      networks: [network],
-      options,
-      gateway_chassis: ls.startsWith("ts") ? [txn.insert("Gateway_Chassis", gateway)] : [],
-    });
-    const switchPort = txn.insert("Logical_Switch_Port", {
-      name: `${ls}-${name}`,
-      type: "router",
-      addresses: ["router"],
-      options: { "router-port": `${name}-${ls}` },
-      external_ids: owner === undefined ? {} : { "ovn-ic-apply": owner },
-    });
-    const [router] = txn.find("Logical_Router", "name", name);
-    if (router === undefined) txn.insert("Logical_Router", { name, ports: [routerPort] });
-    else txn.update("Logical_Router", router._uuid, { ports: [...router.ports, routerPort] });
-    const [row] = txn.find("Logical_Switch", "name", ls);
-    const ports = [...(row?.ports ?? []), switchPort];
-    if (ls === "uplink" && row === undefined)
-      ports.push(
-        txn.insert("Logical_Switch_Port", { name: "provider", type: "localnet", addresses: ["unknown"] }),
-      );
-    if (row === undefined) txn.insert("Logical_Switch", { name: ls, ports });
-    else txn.update("Logical_Switch", row._uuid, { ports });
-  });
-}
-
-function attach(name: Name, options: Options = {}, owner?: string): Edit[] {
-  const [, n] = ROUTERS[name];
-  return [
-    connect(name, `${name}-net`, `10.${n}.0.1/24`),
-    connect(name, "ts-hub", `169.254.0.${n}/24`, options, owner),
-  ];
-}
-
-const updatePort = (name: Name, columns: { options: Options } | { enabled: boolean }, ls = "ts-hub") =>
-  edit(name, (txn) => {
-    for (const { _uuid } of txn.find("Logical_Router_Port", "name", `${name}-${ls}`))
-      txn.update("Logical_Router_Port", _uuid, columns);
-  });
-const setOptions = (name: Name, options: Options = {}) => updatePort(name, { options });
-const setEnabled = (name: Name, enabled: boolean) => updatePort(name, { enabled });
-
-const addRoute = (name: Name, ip_prefix: string, nexthop: string) =>
-  edit(name, (txn) => {
-    const route = txn.insert("Logical_Router_Static_Route", { ip_prefix, nexthop });
-    for (const { _uuid, static_routes } of txn.find("Logical_Router", "name", name))
-      txn.update("Logical_Router", _uuid, { static_routes: [...static_routes, route] });
-  });
-
-const addSnat = (name: Name) =>
-  edit(name, (txn) => {
-    const [, n] = ROUTERS[name];
-    const rule = txn.insert("NAT", {
-      type: "snat",
-      external_ip: `169.254.0.${n}`,
-      logical_ip: `10.${n}.0.0/24`,
-    });
-    for (const { _uuid } of txn.find("Logical_Router", "name", name))
-      txn.update("Logical_Router", _uuid, { nat: [rule] });
-  });
-
-const addUplink = (name: Name) => [
-  connect(name, "uplink", `192.0.2.${ROUTERS[name][1]}/24`),
-  addRoute(name, "0.0.0.0/0", "192.0.2.1"),
-];
-
-const unbindGateway = (name: Name): DatabaseEdit<"sb"> => ({
-  database: "sb",
-  zone: ROUTERS[name][0],
-  fill: (txn) => {
-    for (const { _uuid } of txn.find("Port_Binding", "logical_port", `cr-${name}-ts-hub`))
-      txn.update("Port_Binding", _uuid, { chassis: null });
-  },
-});
-
-const drain = (name: Name, undo = false) => edit(name, (txn) => setZoneDrained(txn, undo));
-
-const setZoneOption = (name: Name, key: string, value: string) =>
-  edit(name, (txn) => {
-    for (const { _uuid } of txn.rows("NB_Global")) txn.setKey("NB_Global", _uuid, "options", key, value);
-  });
-
-const attachEmpty = (name: Name, options: Options = {}, owner?: string) =>
-  attach(name, options, owner).slice(1);
-
-const addSwitch = (name: string): DatabaseEdit<"icNb"> => ({
-  database: "icNb",
-  zone: null,
-  fill: (txn) => void txn.insert("Transit_Switch", { name }),
-});
-
-const markShared = (name: string): DatabaseEdit<"icNb"> => ({
-  database: "icNb",
-  zone: null,
-  fill: (txn) => {
-    for (const { _uuid } of txn.find("Transit_Switch", "name", name))
-      txn.setKey("Transit_Switch", _uuid, "external_ids", "ovn-ic-shared", "true");
-  },
-});
-
-const attachPrivate = (name: Name, ls: string) => connect(name, ls, `169.254.1.${ROUTERS[name][1]}/24`);
-
-const requirePath = (from: string, to: string, more = {}): DatabaseEdit<"icNb"> => ({
-  database: "icNb",
-  zone: null,
-  fill: (txn) => {
-    const value = JSON.stringify([{ from, to, expect: "reachable", ...more }]);
-    for (const { _uuid } of txn.find("Transit_Switch", "name", "ts-hub"))
-      txn.setKey("Transit_Switch", _uuid, "external_ids", "ovn-ic-assertions-hub", value);
-  },
-});
-
-type Step = DatabaseEdit | readonly DatabaseEdit[];
-
-async function applySteps(start: DeploymentState, steps: readonly Step[]): Promise<DeploymentState> {
-  let state = start;
-  for (const step of steps) {
-    const simulation = new SimulatedDeployment(state);
-    for (const part of [step].flat()) await simulation.apply(part);
-    await simulation.converge();
-    state = simulation.getState();
-  }
-  return state;
-}
-
-function buildHub(
-  steps: readonly Step[],
-  extend = (dumps: DeploymentDumps) => dumps,
-): Promise<DeploymentState> {
-  const external_ids = { "ovn-ic-shared": "true", "ovn-ic-apply": "hub" };
-  const { dumps } = new DeploymentFixture().add("ic.nb", "Transit_Switch", { name: "ts-hub", external_ids });
-  return applySteps(new DeploymentState(extend(dumps)), [[], ...steps]);
-}
+import type { Name, Step } from "../hub-edits.ts";
+import {
+  addRoute,
+  addSnat,
+  addSwitch,
+  addUplink,
+  applySteps,
+  attach,
+  attachEmpty,
+  attachPrivate,
+  buildHub,
+  connect,
+  drain,
+  FILTER,
+  markShared,
+  ONLY_SERVICE,
+  requirePath,
+  setEnabled,
+  setOptions,
+  setZoneOption,
+  tagged,
+  unbindGateway,
+  updatePort,
+} from "../hub-edits.ts";
 
 async function planOn(state: DeploymentState, change: readonly Step[]) {
   const { domainJoins, connections } = await planChange(state, { edits: change.flat() });
