@@ -7,7 +7,7 @@
  */
 
 import type { Comparison, VerificationFacts } from "./results.ts";
-import { hasLaggingPeer, selectResult } from "./results.ts";
+import { hasBrokenPaths, hasLaggingPeer, selectResult } from "./results.ts";
 
 /** How long to wait for a gateway to claim a port. A running ovn-controller needs less than a second. */
 const GATEWAY_CLAIM_WAIT_MS = 2000;
@@ -25,6 +25,7 @@ export type VerificationAction =
   | "probe-stall"
   | "probe-faults"
   | "wait-for-flows"
+  | "trace-paths"
   | "probe-peers"
   | "probe-previous-gateways"
   | "roll-back"
@@ -98,7 +99,10 @@ export function advanceVerification(
     action,
     selectedAt: now,
   });
-  const afterRows = facts.flows ? "probe-peers" : rows.revert ? "finish" : "probe-faults";
+  // A trace reads the bindings in SB, which follow the change only once ovn-northd has processed it.
+  const isInEffect = facts.flows?.pending.length === 0 && rows.pending.length + rows.errors.length === 0;
+  const afterFlows = isInEffect ? "trace-paths" : "probe-peers";
+  const afterRows = facts.flows ? afterFlows : rows.revert ? "finish" : "probe-faults";
   switch (progress.action) {
     case "wait":
       return next("compare");
@@ -125,7 +129,11 @@ export function advanceVerification(
       // controllers could react. Verify once more, now that the flows are up to date.
       return progress.isWritten && progress.prediction === "empty" && facts.flows?.pending.length === 0
         ? startVerification({ ...progress, isWritten: false }, now)
-        : next("probe-peers");
+        : next(afterFlows);
+    case "trace-paths": {
+      const mayClear = hasBrokenPaths(facts) && now < progress.deadline && !input.isAborted;
+      return next(mayClear ? "wait" : "probe-peers");
+    }
     case "probe-peers": {
       const isInDoubt = selectResult(facts) === "pending" || hasLaggingPeer(facts);
       return next(facts.move?.isOwn && isInDoubt ? "probe-previous-gateways" : "finish");

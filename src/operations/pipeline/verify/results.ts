@@ -45,8 +45,10 @@ export interface VerificationFacts {
   /** The affected zones that are not configured. */
   readonly peers?: readonly string[];
   readonly flows?: FlowProblems;
-  /** The comparison after the wait for the flows, for a change without a predicted effect. */
+  /** The comparison after the wait for the flows, for a change without a predicted effect or with broken paths. */
   readonly recheck?: Comparison;
+  /** The paths that work in the plan, but that the change breaks on the live rows. */
+  readonly brokenPaths?: readonly Problem[];
   readonly move?: {
     /** Whether the change has moved a port. Otherwise the peers only confirm the move of an earlier run. */
     readonly isOwn: boolean;
@@ -72,12 +74,12 @@ export interface VerificationFacts {
 /** The first row that applies is the result. If none applies, the change is `verified`. */
 const RESULTS: readonly (readonly [Verification["result"], (facts: VerificationFacts) => boolean])[] = [
   ["rolled-back", ({ rollback }) => rollback?.isRestored === true],
-  ["reverted", ({ rows }) => rows.revert !== null],
+  ["reverted", ({ rows, recheck }) => (recheck ?? rows).revert !== null],
   ["incomplete", ({ rows }) => rows.cleanupFailure !== null],
   ["incomplete", ({ rows, manualSteps }) => rows.stall?.isFinal === true && manualSteps.length > 0],
   ["scheduled", (facts) => awaitsCron(facts.rows) && !hasLaggingPeer(facts)],
   ["pending", ({ rows }) => rows.pending.length > 0 && (!isStopped(rows) || rows.isTrafficPending)],
-  ["failed", ({ rows, recheck }) => hasFailed(recheck ?? rows)],
+  ["failed", (facts) => hasFailed(facts.recheck ?? facts.rows) || hasBrokenPaths(facts)],
   ["incomplete", ({ flows, manualSteps }) => flows !== undefined && manualSteps.length > 0],
   ["pending", (facts) => (facts.flows?.pending.length ?? 0) > 0 || hasLaggingPeer(facts)],
   ["unverified", (facts) => listFindings(facts).length > 0],
@@ -104,6 +106,11 @@ export function buildVerification(facts: VerificationFacts): Verification {
   };
 }
 
+/** Checks whether the last trace of the live rows has found a path that the change breaks. */
+export function hasBrokenPaths({ brokenPaths = [] }: VerificationFacts): boolean {
+  return brokenPaths.length > 0;
+}
+
 export function hasLaggingPeer({ move }: VerificationFacts): boolean {
   return move !== undefined && move.lagging.length > 0;
 }
@@ -126,12 +133,13 @@ function hasFailed({ revert, cleanupFailure, pending, errors }: Comparison): boo
 
 /** Lists the findings from before any rollback. */
 export function listFindings(facts: VerificationFacts): Problem[] {
-  const { manualSteps, faults = [], flows, recheck, move } = facts;
+  const { manualSteps, faults = [], flows, recheck, brokenPaths = [], move } = facts;
   const peers = move?.findings ?? [];
+  if (recheck?.revert) return [recheck.revert, ...peers];
   if (recheck !== undefined && hasFailed(recheck)) return [...faults, ...recheck.errors, ...peers];
   const rows = listRowProblems(facts);
   const all = flows
-    ? [...manualSteps, ...faults, ...flows.pending, ...rows, ...flows.unverified]
+    ? [...brokenPaths, ...manualSteps, ...faults, ...flows.pending, ...rows, ...flows.unverified]
     : [...faults, ...rows];
   return [...new Map(all.map((problem) => [JSON.stringify(problem), problem])).values(), ...peers];
 }

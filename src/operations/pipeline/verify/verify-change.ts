@@ -9,6 +9,7 @@ import type { Probed } from "../plan/probe-components.ts";
 import { describeComponent, probeComponents } from "../plan/probe-components.ts";
 import type { ChangeOptions, Verification } from "../plan/run-types.ts";
 import type { ChangeSession } from "../session/session.ts";
+import { findBrokenPaths, listLaggingZones } from "./broken-paths.ts";
 import type { MoveGuard } from "./move-guard.ts";
 import type { VerificationAction } from "./next-action.ts";
 import { advanceVerification, CONTROLLER_START_WAIT_MS, startVerification } from "./next-action.ts";
@@ -33,7 +34,8 @@ const OVERWRITTEN: Problem = {
 };
 
 /**
- * Waits for the controllers, for new errors to clear, for ovn-northd in each affected zone, and for the peers.
+ * Waits for the controllers, for new errors to clear, for ovn-northd in each affected zone, for the planned paths to
+ * work, and for the peers.
  *
  * @param moves confirms or rolls back the moves of ports. Omitted when a rollback is verified.
  */
@@ -51,6 +53,7 @@ export async function verifyChange(
   let version = session.live.watcher.version;
   /** Whether `outcome` has been compared with that version of the databases. */
   let isCompared = false;
+  let tracedVersion: number | null = null;
   const updateRows = (changes: Partial<Comparison>) => {
     const rows = { ...(facts.recheck ?? facts.rows), stall: undefined, ...changes };
     return facts.flows ? { recheck: rows } : { rows };
@@ -94,6 +97,15 @@ export async function verifyChange(
         [outcome, isCompared] = [expected.outcome, false];
         return { flows: await waitForFlows(session, components, faults, unread, { timeout, signal }) };
       }
+      case "trace-paths": {
+        if (outcome === null || tracedVersion === session.live.watcher.version) return;
+        tracedVersion = session.live.watcher.version;
+        await session.refresh();
+        const lagging = listLaggingZones(faults, (facts.recheck ?? facts.rows).unclaimed);
+        const brokenPaths = findBrokenPaths(session.deployment(expected.scope), outcome, lagging);
+        if (brokenPaths[0] !== undefined) reporter?.onVerifying?.(brokenPaths[0].text);
+        return { brokenPaths };
+      }
       case "probe-peers":
         return moves && { move: await moves.confirmInPeers(request, selectResult(facts), signal) };
       case "probe-previous-gateways":
@@ -111,7 +123,9 @@ export async function verifyChange(
   const mayBeReverted = request.findRevert !== undefined;
   const listPending = () => {
     const { pending, errors, unclaimed } = facts.recheck ?? facts.rows;
-    return [...pending, ...errors, ...unclaimed].map(({ zone, text }) => (zone ? `${zone}: ${text}` : text));
+    return [...pending, ...errors, ...(facts.brokenPaths ?? []), ...unclaimed].map(({ zone, text }) =>
+      zone ? `${zone}: ${text}` : text,
+    );
   };
   const readTime = session.pool.clock.startWait({
     name: "verification",

@@ -14,6 +14,8 @@ interface Scenario extends Partial<Omit<VerificationFacts, "rows" | "recheck">> 
   /** The comparison, optionally as a function of the time. */
   readonly rows?: Partial<Comparison> | ((now: number) => Partial<Comparison>);
   readonly recheck?: Partial<Comparison>;
+  /** Returns the broken paths at a time. */
+  readonly traces?: (now: number) => Problem[];
   readonly stall?: Comparison["stall"];
   /** The problem that a revision reports. */
   readonly overwrite?: Problem;
@@ -29,6 +31,7 @@ const MISSING_ROUTE = { pending: [problem("route")], isTrafficPending: true };
 const MISSING_COPY = { pending: [problem("copy")] };
 const ERROR = { errors: [problem("error")] };
 const UNCLAIMED = { unclaimed: [problem("unclaimed")] };
+const BROKEN = () => [problem("path")];
 const MANUAL_STEPS = [problem("manual")];
 const SLOW = { causes: [], isFinal: false, isScheduled: false };
 const STOPPED = { causes: [problem("stopped")], isFinal: true, isScheduled: false };
@@ -62,6 +65,7 @@ function verify(scenario: Scenario) {
     "probe-stall": () => update({ stall }),
     "probe-faults": () => ({ faults, peers: scenario.peers ?? [] }),
     "wait-for-flows": () => ({ flows }),
+    "trace-paths": () => ({ brokenPaths: scenario.traces?.(now) ?? [] }),
     "probe-peers": () => move && { move },
     "probe-previous-gateways": () => fallback && { fallback },
     "roll-back": () => rollback && { rollback },
@@ -156,6 +160,32 @@ describe("results", () => {
       },
       ["flows"],
     ],
+    ["a broken path", "failed", { traces: BROKEN, faults: [problem("fault")] }, ["path", "fault"]],
+    ["a path that recovers", "verified", { traces: (now) => (now < 5000 ? BROKEN() : []) }, []],
+    [
+      "a broken path after a move",
+      "failed",
+      { traces: BROKEN, move: CONFIRMED, fallback: FALLBACK, rollback: RESTORED },
+      ["path"],
+    ],
+    [
+      "a broken path of a change without effects",
+      "failed",
+      { traces: BROKEN, policy: { prediction: "empty" } },
+      ["path"],
+    ],
+    [
+      "a broken path whose zone is no longer read",
+      "failed",
+      { traces: (now) => (now === 0 ? BROKEN() : []), recheck: MISSING_ROUTE },
+      ["path"],
+    ],
+    [
+      "a broken path whose change is overwritten",
+      "reverted",
+      { traces: BROKEN, recheck: MISSING_ROUTE, overwrite: problem("overwrite") },
+      ["overwrite"],
+    ],
     ["a lasting error", "failed", { rows: ERROR, manualSteps: MANUAL_STEPS }, ["error"]],
     [
       "a late error of a change without effects",
@@ -221,11 +251,25 @@ describe("results", () => {
 
 describe("actions", () => {
   test("does not wait if the first comparison matches", () => {
-    expect(verify({}).actions).toEqual(["compare", "probe-faults", "wait-for-flows", "probe-peers"]);
+    expect(verify({}).actions).toEqual([
+      "compare",
+      "probe-faults",
+      "wait-for-flows",
+      "trace-paths",
+      "probe-peers",
+    ]);
   });
 
   test("skips the flows while a route is missing", () => {
     expect(verify({ rows: MISSING_ROUTE }).actions).not.toContain("wait-for-flows");
+  });
+
+  test.each<[string, Scenario]>([
+    ["a route awaits cron", { rows: MISSING_ROUTE, stall: CRON }],
+    ["the flows are outdated", { flows: { pending: [problem("flows")], unverified: [] } }],
+    ["the rows have a late error", { policy: { prediction: "empty" }, recheck: ERROR }],
+  ])("traces no path while %s", (_, scenario) => {
+    expect(verify(scenario).actions).not.toContain("trace-paths");
   });
 
   test("probes a slow controller periodically until the deadline", () => {
@@ -250,6 +294,8 @@ describe("actions", () => {
     ["an unclaimed port of an empty plan", 0, { rows: UNCLAIMED, policy: { isWritten: false } }],
     ["an option that a platform may revert", 2000, { policy: { mayBeReverted: true } }],
     ["a new error", TIMEOUT_MS, { rows: ERROR }],
+    ["a broken path", TIMEOUT_MS, { traces: BROKEN }],
+    ["a broken path after a cancellation", 0, { traces: BROKEN, isAborted: true }],
     ["an error of an empty plan", 2000, { rows: ERROR, policy: { isWritten: false } }],
     ["a missing route after a cancellation", 0, { rows: MISSING_ROUTE, isAborted: true }],
   ])("stops waiting for %s at %i ms of simulated time", (_, endedAt, scenario) => {
