@@ -49,9 +49,14 @@ export function listLeftoverPorts(view: ZoneView, transitSwitch: string): Logica
   const ports = view.nb.Logical_Switch_Port.follow(
     findSwitchForTransitSwitch(view, transitSwitch)?.ports ?? [],
   );
-  const remotePorts = ports.filter(({ type }) => type === "remote");
+  const remotePorts = ports.filter(({ type, name }) => type === "remote" && !isMoving(view, name));
   if (haveSurvived(view, transitSwitch, remotePorts)) return [];
   return ports.filter((port) => !WITHDRAWN_KEY.has(port) && wasRegistered(port));
+}
+
+/** Checks whether a declared port awaits its registration by a new zone. Its absence is then no sign of a deletion. */
+function isMoving(view: ZoneView, name: string): boolean {
+  return view.icNbIndexes.transitSwitchPortByName.has(name) && !view.icSbIndexes.portByName.has(name);
 }
 
 /**

@@ -101,6 +101,36 @@ describe("transit switch ports in IC-NB", { timeout: 2 * WAIT_TIMEOUT_MS }, () =
     expect(port("az1", "p1")?.[0]).toBe("remote");
   });
 
+  it("are released for a move to an absent chassis, but not for a restart, and keep their NB rows", async () => {
+    const { sandbox, binding, set, settled, sbctl } = await startWithPorts({ name: "p1", chassis: "gw1" });
+    const readRows = () =>
+      Promise.all(
+        (["az1.nb", "az2.nb"] as const).map((nb) =>
+          selectRows(sandbox, nb, "Logical_Switch_Port", "_uuid,name,enabled"),
+        ),
+      );
+    const before = await readRows();
+    await sbctl("az1", "chassis-del", "gw1");
+    await settled();
+    expect(binding("p1")?.slice(2, 4)).toEqual(["gw1", "az1"]);
+
+    await set({ chassis: "gw9" });
+    await settled();
+    expect(binding("p1")).toBeUndefined();
+    // The missing row must not make az2 take the replaced switch for another tenant's.
+    await writeDatabase(icNb, sandbox.icNb, (transaction, replica) => {
+      for (const { _uuid, name, ports } of replica.table("Transit_Switch")) {
+        transaction.delete("Transit_Switch", _uuid);
+        transaction.insert("Transit_Switch", { name, ports });
+      }
+    });
+    await settled();
+    await sbctl("az2", "chassis-add", "gw9", "geneve", "10.255.0.9");
+    await settled();
+    expect(binding("p1")?.slice(2, 4)).toEqual(["gw9", "az2"]);
+    expect(await readRows()).toEqual(before);
+  });
+
   it("reference their router port if of type router, and their peer otherwise", async () => {
     const { port, set, settled, binding, inb } = await startWithPorts({
       name: "p1",

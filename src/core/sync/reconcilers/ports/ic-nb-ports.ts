@@ -56,9 +56,12 @@ export function planIcPortBinding(view: ControllerView, plan: Plan, port: IcPort
  * Returns the key of a port that its former zone has released, and that its new zone has yet to register. Deleting
  * the NB row meanwhile would lose the settings that the CMS has added, such as its port groups.
  */
-function findKeyOfMovingPort(view: ZoneView, { on, chassis, copy }: IcPortSpec): string | undefined {
+function findKeyOfMovingPort(view: ZoneView, port: IcPortSpec): string | undefined {
+  const { on, chassis, copy } = port;
   const key = TUNNEL_KEY_OPTION.get(copy);
-  if (key === undefined || !view.sbIndexes.chassisByName.has(chassis)) return undefined;
+  // Only a switch port is released for an absent chassis; see `hasLeftZone`.
+  const mayBeMoving = isRouterPort(port) ? view.sbIndexes.chassisByName.has(chassis) : chassis !== "";
+  if (key === undefined || !mayBeMoving) return undefined;
   return view.icSbIndexes.portBySwitchAndKey.has(joinKey(on, key)) ? undefined : key;
 }
 
@@ -127,7 +130,7 @@ function registerPort(view: ZoneView, plan: Plan, port: IcPortSpec, binding: Por
 }
 
 /**
- * Deletes this zone's IC-SB row for a port that has moved to a chassis in another zone. Neither OVN's controller nor
+ * Deletes this zone's IC-SB row for a port that has moved to a chassis outside the zone. Neither OVN's controller nor
  * a zone that RBAC restricts can take over the row.
  */
 function releaseMovedPort(
@@ -137,9 +140,22 @@ function releaseMovedPort(
   binding: PortBinding | undefined,
 ): void {
   if (binding?.availability_zone !== view.zone || isRouterPort(binding) !== isRouterPort(port)) return;
-  if (!IS_REMOTE_KEY.get(view.sbIndexes.chassisByName.get(port.chassis))) return;
-  const why = `${port.type}s: ${binding.logical_port} moved to chassis ${port.chassis} of another zone`;
+  if (!hasLeftZone(view, port, binding)) return;
+  const why = `${port.type}s: ${binding.logical_port} moved to chassis ${port.chassis}, which is not in this zone`;
   plan.delete("icSb", "Port_Binding", binding, { why, verify: ["availability_zone"] });
+}
+
+/**
+ * Checks whether a port that is not on a local chassis has moved. Its chassis may instead be restarting, which deletes
+ * the Chassis row.
+ *
+ * Waiting for a remote chassis can deadlock: OVN 26.09 inserts a gateway and its ports in one transaction, which the
+ * old row makes fail. A switch port's row names its previous chassis, so the move shows without the new one. A router
+ * port's row has no gateway.
+ */
+function hasLeftZone(view: ZoneView, port: IcPortSpec, binding: PortBinding): boolean {
+  if (IS_REMOTE_KEY.get(view.sbIndexes.chassisByName.get(port.chassis))) return true;
+  return !isRouterPort(port) && port.chassis !== "" && port.chassis !== binding.gateway;
 }
 
 function isRouterPort(port: { readonly type: string | null }): boolean {

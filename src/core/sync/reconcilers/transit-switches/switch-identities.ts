@@ -39,6 +39,11 @@ export const switchIdentityReconciler: Reconciler = {
     icNb: {
       IC_NB_Global: (change) => (isColumnChanged(change, "_uuid") ? ALL_KEYS : []),
       Transit_Switch: (change) => oldAndNewRows(change).map(({ name }) => name),
+      Transit_Switch_Port: (change, view) =>
+        filterRecreated(
+          view,
+          oldAndNewRows(change).flatMap(({ name }) => findSwitchOfRemotePort(view, name)),
+        ),
     },
     nb: {
       Logical_Switch: (change) => oldAndNewRows(change).flatMap((row) => TRANSIT_SWITCH_KEY.get(row) ?? []),
@@ -54,7 +59,12 @@ export const switchIdentityReconciler: Reconciler = {
       Port_Binding: (change, view) =>
         filterRecreated(
           view,
-          oldAndNewRows(change).map((binding) => binding.transit_switch),
+          oldAndNewRows(change).flatMap(({ logical_port: name, transit_switch: transitSwitch }) =>
+            // A binding on any switch ends the move of a declared port.
+            view.icNbIndexes.transitSwitchPortByName.has(name)
+              ? [transitSwitch, ...findSwitchOfRemotePort(view, name)]
+              : transitSwitch,
+          ),
         ),
       Gateway: (change) =>
         requestsGracePeriod(oldAndNewRows(change)) &&
@@ -77,6 +87,12 @@ export const switchIdentityReconciler: Reconciler = {
     });
   },
 };
+
+function findSwitchOfRemotePort(view: ZoneView, name: string): string[] {
+  return view.nbIndexes.remotePortByName
+    .find(name)
+    .flatMap((port) => findMarkedTransitSwitch(view, port) ?? []);
+}
 
 /** Selects the switches whose record is outdated. The plans of the others do not depend on ports. */
 function filterRecreated(view: ZoneView, names: readonly string[]): string[] {

@@ -339,6 +339,7 @@ const MOVED_PORTS = [
 
 describe.each(MOVED_PORTS)("$name, which has moved to another zone,", (port) => {
   const { reconciler, name, on, binding, deletion, rows } = port;
+  const isSwitchPort = reconciler === transitSwitchPortReconciler;
   const released = mergeRows(twoZones(), rows(), remoteChassis);
   const other = { logical_port: "other", transit_switch: on, availability_zone: "az2", tunnel_key: 5 };
   const elsewhere = mergeRows(released, { icSb: { Port_Binding: [{ ...other, transit_switch: "ts9" }] } });
@@ -348,7 +349,15 @@ describe.each(MOVED_PORTS)("$name, which has moved to another zone,", (port) => 
       given: mergeRows(released, binding()),
       operations: [`icSb - Port_Binding ${name} if availability_zone`],
     },
-    { name: "is not released if its chassis is unknown", given: mergeRows(twoZones(), rows(), binding()) },
+    {
+      name: "is not released while its chassis restarts",
+      given: mergeRows(twoZones(), rows(), binding(isSwitchPort ? { gateway: "gw2" } : {})),
+    },
+    ...(isSwitchPort ? ["gw1", ""] : [""]).map((gateway) => ({
+      name: `is released for an absent chassis only if it is a switch port: gateway "${gateway}"`,
+      given: mergeRows(twoZones(), rows(), binding({ gateway })),
+      operations: isSwitchPort ? [`icSb - Port_Binding ${name} if availability_zone`] : [],
+    })),
     { name: "keeps its NB row until it is registered again", given: released },
     {
       name: "loses its NB row if another port takes its key",
@@ -356,9 +365,9 @@ describe.each(MOVED_PORTS)("$name, which has moved to another zone,", (port) => 
       operations: [`${deletion} ${on}`],
     },
     {
-      name: "loses its NB row if no zone has its chassis",
+      name: "keeps its NB row for an absent chassis only if it is a switch port",
       given: mergeRows(twoZones(), rows()),
-      operations: [`${deletion} ${on}`],
+      operations: isSwitchPort ? [] : [`${deletion} ${on}`],
     },
     {
       name: "loses its NB row on a former switch or router",

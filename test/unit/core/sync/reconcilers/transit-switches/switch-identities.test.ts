@@ -77,10 +77,12 @@ interface Peers {
   readonly p3?: FixtureRow<"icSb", "Port_Binding"> | null;
   readonly cron?: readonly string[];
   readonly record?: string;
+  /** Whether IC-NB declares p3. */
+  readonly isDeclared?: boolean;
 }
 
 /** The copy with the remote ports p2 of az2, and p3 of az3. Only p2 has an address. */
-function copyWithPeers({ p3 = {}, cron = [], record }: Peers = {}): FixtureRows {
+function copyWithPeers({ p3 = {}, cron = [], record, isDeclared = false }: Peers = {}): FixtureRows {
   const rows = copy(record === undefined ? {} : { record });
   const address = "02:00:00:00:00:02 169.254.0.2/24";
   const bind = (n: number) => ({
@@ -91,7 +93,12 @@ function copyWithPeers({ p3 = {}, cron = [], record }: Peers = {}): FixtureRows 
   });
   const zones = ["az1", "az2", "az3", "az4"];
   const Logical_Switch = rows.nb?.Logical_Switch?.map((row) => ({ ...row, ports: ["p1", "p2", "p3"] }));
-  return mergeRows({ ...rows, nb: { ...rows.nb, Logical_Switch } } as FixtureRows, {
+  const declaration = {
+    Transit_Switch: [{ name: "ts1", ports: ["p3"] }],
+    Transit_Switch_Port: [{ name: "p3" }],
+  };
+  const icNb = { ...rows.icNb, ...(isDeclared ? declaration : {}) };
+  return mergeRows({ ...rows, icNb, nb: { ...rows.nb, Logical_Switch } } as FixtureRows, {
     nb: {
       Logical_Switch_Port: [
         { name: "p2", type: "remote", addresses: [address] },
@@ -115,6 +122,8 @@ function copyWithPeers({ p3 = {}, cron = [], record }: Peers = {}): FixtureRows 
 test.each<[string, Peers, object[]]>([
   ["IC-SB still has all remote ports", {}, KEEPS],
   ["one remote port is gone", { p3: null }, WITHDRAWS],
+  ["a declared port is moving", { p3: null, isDeclared: true }, KEEPS],
+  ["a declared port is on another switch", { p3: { transit_switch: "ts2" }, isDeclared: true }, WITHDRAWS],
   ["a remote port is on another switch", { p3: { transit_switch: "ts2" } }, WITHDRAWS],
   ["a remote port has another address", { p3: { address: "02:00:00:00:00:09" } }, WITHDRAWS],
   ["only this zone runs a daemon", { cron: ["az2", "az3"] }, KEEPS],
@@ -157,6 +166,23 @@ describe("the watch", () => {
       name: "plans an outdated copy for a port",
       given: copyWithPeers(),
       change: clearKey,
+      enqueues: ["ts1"],
+    },
+    {
+      name: "plans an outdated copy when its moving port is registered on another switch",
+      given: copyWithPeers({ p3: null, isDeclared: true }),
+      change: (zone) =>
+        zone.change("icSb", {
+          insert: "Port_Binding",
+          row: { logical_port: "p3", transit_switch: "ts2", availability_zone: "az3", tunnel_key: 3 },
+        }),
+      enqueues: ["ts1"],
+    },
+    {
+      name: "plans an outdated copy when its moving port is no longer declared",
+      given: copyWithPeers({ p3: null, isDeclared: true }),
+      change: (zone) =>
+        zone.change("icNb", { update: "Transit_Switch_Port", uuid: "p3", row: { name: "p9" } }),
       enqueues: ["ts1"],
     },
     { name: "ignores the bindings of a current copy", given: current, change: deleteBinding, enqueues: [] },
