@@ -305,8 +305,9 @@ describe("on Debian 13", () => {
 
     await guide.runSection("Restoring the IC databases");
     await joinCluster("az2", "az3");
-    expect(await guide.runSteps(guide.getSteps("Completing a new cluster").slice(0, 1))).toBe("ts2\n");
-    await on("az1").runScript("ovn-ic-nbctl --db=unix:/run/ovn/ovn_ic_nb_db.sock ts-add ts2");
+    const commands = await guide.runSteps(guide.getSteps("Completing a new cluster").slice(0, 1));
+    expect(commands).toMatch(/^ovn-ic-nbctl .* 'name=ts2'\n$/);
+    await on("az1").runScript(commands);
     expect(await guide.runSection("Completing a new cluster")).toBe("");
     await waitUntilHealthy();
     expect(await listPorts()).toBe(ports);
