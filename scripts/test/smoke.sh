@@ -12,6 +12,7 @@ files=(
   test/integration/commands/controller/startup.test.ts
   test/integration/commands/icctl/arguments.test.ts
   test/integration/commands/icctl/monitor/http-client.test.ts
+  test/integration/commands/icctl/transaction-comments.test.ts
   test/integration/package/licenses.test.ts
   test/integration/sandbox/sandbox.test.ts
   test/integration/core/sync/command.test.ts

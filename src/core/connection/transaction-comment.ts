@@ -4,9 +4,10 @@
  */
 
 import { AsyncLocalStorage } from "node:async_hooks";
-import { hostname, userInfo } from "node:os";
+import { hostname } from "node:os";
 import { toPrintable } from "../util/printable.ts";
 import { redactUrls } from "../util/secrets.ts";
+import { getUserName } from "../util/user-name.ts";
 
 /** A change can have thousands of transactions, and each of them stores the comment. */
 const MAX_TEXT_CHARS = 900;
@@ -67,13 +68,4 @@ export function createCommentOperation(): { readonly op: "comment"; readonly com
 function describeUser(): string {
   const [user, original] = [getUserName(), process.env["SUDO_USER"]];
   return original && original !== user ? `${original} as ${user}` : user;
-}
-
-function getUserName(): string {
-  try {
-    return userInfo().username;
-  } catch {
-    // A container often runs with a user ID that has no name.
-    return String(process.geteuid?.());
-  }
 }

@@ -30,7 +30,7 @@ test("every write of a command, including its probes, names the command, its tex
   const [readNb, readIcNb] = [followLog(join(sandbox.dir, "az1/ovnnb_db.db")), followIcNb(sandbox)];
   const args = ["detach", "az1/lr1", "ts1", "--yes", "--json"];
   const text = "1a2b3c by Zoë <zoe@example.com>\nit's $HOME\u001b";
-  const env = { ...process.env, ...sandbox.env, SUDO_USER: "ops" };
+  const env = { ...process.env, ...sandbox.env, SUDO_USER: "ops", USER: "another", LOGNAME: "another" };
   const { stdout, status } = await runProgram([...OVN_ICCTL_COMMAND, ...args, "--comment", text], env);
   expect(status).toBe(0);
   const author = `ovn-icctl: ${args.join(" ")}; 1a2b3c by Zoë <zoe@example.com>\\nit's $HOME\\x1b (user ops as ${USER}, host ${hostname()}`;
