@@ -12,6 +12,7 @@ import { isConnectedOrigin } from "#core/model/tables/southbound-enumerations";
 import { findPeerRouterPort, findPeerSwitchPort } from "#core/model/workloads/switch-ports";
 import { parseAddress, parsePrefix, prefixContains } from "#core/net/prefix";
 import {
+  CREATOR_KEY,
   FORCED_SNAT_OPTION,
   ROUTER_PORT_OPTION,
   TRANSIT_ROUTER_OPTION,
@@ -21,10 +22,12 @@ import {
 import type { LogicalRouterPort } from "#core/schema/nb";
 import type { Fix } from "#core/util/problem";
 import { findFormerSwitch, findMistypedSwitchPort } from "#deployment/domains/former-switches";
+import { findPortManifest } from "#deployment/domains/port-manifests";
 import type { LoadedZone } from "#deployment/state/deployment-state";
 import { assignFirstGatewayFix } from "../fixes/automatic-fixes.ts";
 import {
   addCondition,
+  asAlternative,
   attachFix,
   chassisSettingFix,
   denyRouteFixes,
@@ -45,6 +48,7 @@ import {
   requestChassisFix,
   translatesAddresses,
 } from "../fixes/gateway-fixes.ts";
+import { preferManifest } from "../fixes/manifest-fixes.ts";
 import { changeElement, nbCommand, setColumn, setKey } from "../fixes/nb-writes.ts";
 import { skipsLoadBalancerReplies } from "../routing/forced-snat.ts";
 
@@ -91,7 +95,9 @@ export function claimPortFixes(zone: LoadedZone, port: LogicalRouterPort): Fix[]
   if (usesBfd && !states.some((gatewayState) => gatewayState?.state === "not-working"))
     fixes.push(addCondition(showBfd, "ovn-controller is running"));
   if (listUnassignedGateways(zone, port).length > 0)
-    fixes.push(addCondition(addGatewayFix(zone, port), `${assigned.name} cannot be recovered`));
+    fixes.push(
+      asAlternative(addCondition(addGatewayFix(zone, port), `${assigned.name} cannot be recovered`)),
+    );
   return fixes;
 }
 
@@ -108,7 +114,7 @@ export function useIcGatewayFixes(zone: LoadedZone, port: LogicalRouterPort): Fi
   return [
     { ...enable, condition: `${chassis.name} should be an interconnection gateway` },
     ...replaceGatewaysFixes(zone, port, [chassis.name], hasStandby).map((fix) =>
-      addCondition(fix, condition),
+      asAlternative(addCondition(fix, condition)),
     ),
   ];
 }
@@ -130,7 +136,10 @@ export function unpinRouterFixes(zone: LoadedZone, port: LogicalRouterPort): Fix
   }));
 }
 
-/** Builds the two alternatives for a withdrawn port. Only the operator can decide which tenant the port belongs to. */
+/**
+ * Builds the alternatives for a withdrawn port. None is the default, because one deletes the port and the other can join
+ * tenants. Only the operator can decide which tenant the port belongs to.
+ */
 export function resolveWithdrawalFixes(zone: LoadedZone, { uuid, name }: RowRef): Fix[] {
   const { nb, nbIndexes } = zone.view;
   const port = nb.Logical_Switch_Port.get(uuid);
@@ -139,10 +148,15 @@ export function resolveWithdrawalFixes(zone: LoadedZone, { uuid, name }: RowRef)
   const routerPort = findPeerRouterPort(zone.view, port);
   const router = nbIndexes.routerByPort.get(routerPort?._uuid);
   const subject = router === undefined ? "the port" : `router ${router.name}`;
-  const addConditions = (remove: Fix, keep: Fix) => [
-    addCondition(remove, `${subject} belongs only to the deleted switch`),
-    addCondition(keep, `instead ${subject} is meant to reach the other ports of the new ${transit}`),
-  ];
+  const addConditions = (remove: Fix, keep: Fix) =>
+    [
+      addCondition(remove, `${subject} belongs only to the deleted switch`),
+      ...preferManifest(
+        zone.name,
+        routerPort && findPortManifest(zone.view, routerPort),
+        addCondition(keep, `instead ${subject} is meant to reach the other ports of the new ${transit}`),
+      ),
+    ].map(asAlternative);
   if (router === undefined || routerPort === undefined)
     return addConditions(
       nbctlFix(zone.name, [nbCommand("lsp-del", [name])]),
@@ -186,16 +200,20 @@ export function repairRouterLinkFixes(zone: LoadedZone, subject: RowRef): Fix[] 
   const isDeclared = view.icNbIndexes.transitSwitchPortByName.has(subject.name);
   const attach =
     transitSwitch === undefined || !missing || isDeclared
-      ? { ...connect("ROUTER_PORT"), placeholders: ["ROUTER_PORT"] }
-      : addCondition(
-          attachFix(zone, null, { name: missing }, transitSwitch, subject.name),
-          "the router port was deleted by mistake",
+      ? [{ ...connect("ROUTER_PORT"), placeholders: ["ROUTER_PORT"] }]
+      : preferManifest(
+          name,
+          CREATOR_KEY.get(switchPort),
+          addCondition(
+            attachFix(zone, null, { name: missing }, transitSwitch, subject.name),
+            "the router port was deleted by mistake",
+          ),
         );
   // The controller would recreate a declared port.
   const remove = isDeclared
     ? icNbctlFix("tsp-del", subject.name)
     : nbctlFix(name, [nbCommand("lsp-del", [subject.name])]);
-  return [attach, { ...remove, condition: "the router should stay detached instead" }];
+  return [...attach, asAlternative({ ...remove, condition: "the router should stay detached instead" })];
 }
 
 /** Restores the type of the switch port that names a disconnected router port. Returns no fix without such a port. */

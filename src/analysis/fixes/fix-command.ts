@@ -60,6 +60,11 @@ export function formatFixComment(fix: Fix): string {
   return notes.length === 0 ? "" : `  # ${notes.join(", ")}`;
 }
 
+/** Turns the command line of an alternative into a comment. An argument can contain a line break. */
+export function commentOutAlternative({ isAlternative }: Pick<Fix, "isAlternative">, line: string): string {
+  return isAlternative ? `# ${line.replaceAll("\n", "\n# ")}` : line;
+}
+
 /**
  * Quotes a name for use in a shell comment. Quoting is needed because interactive zsh treats a comment as
  * part of the command unless INTERACTIVE_COMMENTS is set.

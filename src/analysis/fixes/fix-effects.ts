@@ -62,12 +62,14 @@ const HARMLESS_COLUMNS = new Set([
 /** Lists the writes of a command with their effects. Only a zone's NB holds filters, routes, policies, NAT rules and ACLs. */
 export function classifyFix(
   { loadedZones }: DeploymentState,
-  { zone, argv, isInspection }: Fix,
+  { zone, argv, isInspection, placeholders }: Fix,
 ): (NbWrite & { readonly effect: WriteEffect })[] {
   const view = loadedZones.get(zone)?.view;
   const writes = listNbWrites(argv).map((write) => ({ ...write, effect: classifyWrite(view, write) }));
   if (writes.length > 0 || isInspection) return writes;
   const [program, verb = ""] = argv;
+  // The operator chooses the manifest, and confirms its plan.
+  if (program === "ovn-icctl" && verb === "apply" && placeholders?.includes(argv[2] ?? "")) return [];
   const isUnknown = program === "ovn-nbctl" || (program === "ovn-icctl" && !HARMLESS_SUBCOMMANDS.has(verb));
   return isUnknown ? [{ ...nbCommand(verb, []), effect: "widens-filter" }] : [];
 }

@@ -10,6 +10,7 @@ import type { Severity } from "#core/util/severity";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { classifyFix } from "./fix-effects.ts";
 import { addCondition, explainRouteFix, inspectionFix, showRowFix, traceFix } from "./fixes.ts";
+import { addManifestCondition } from "./manifest-fixes.ts";
 import type { NbWrite } from "./nb-writes.ts";
 import { listNbWrites } from "./nb-writes.ts";
 import { assessOpening } from "./route-openings.ts";
@@ -40,13 +41,17 @@ export function gateFixes(deployment: DeploymentState, finding: AssessedFinding)
     if (write === undefined) continue;
     return [...showWrittenRow(command.zone, write, rows), suggestAnalysis(finding, write)];
   }
-  return fix.map((command) => addExchangeCondition(deployment, command));
+  return fix.map((command) =>
+    isUndoFix(command)
+      ? command
+      : addManifestCondition(deployment, addExchangeCondition(deployment, command)),
+  );
 }
 
 /** Adds a condition to a command that starts the exchange of routes in a zone, if some filters are too wide. */
 function addExchangeCondition(deployment: DeploymentState, fix: Fix): Fix {
   const { zone, argv } = fix;
-  if (zone === null || isUndoFix(fix)) return fix;
+  if (zone === null) return fix;
   const [condition] = listNbWrites(argv)
     .filter(({ table, key }) => table === "NB_Global" && getKeyEffect(key) === "starts-exchange")
     .flatMap(

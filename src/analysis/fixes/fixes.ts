@@ -53,6 +53,11 @@ export function addCondition(fix: Fix, condition: string): Fix {
   return { ...fix, condition: fix.condition === undefined ? condition : `${fix.condition} and ${condition}` };
 }
 
+/** Marks a command that must not run together with the other commands of its fix. It needs a condition. */
+export function asAlternative(fix: Fix): Fix {
+  return { ...fix, isAlternative: true };
+}
+
 /**
  * The condition that is printed with each command that could connect separate tenants. Unlike other
  * conditions, it does not stop `doctor --fix`, because the validation of the change detects such a

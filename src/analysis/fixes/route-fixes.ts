@@ -31,7 +31,7 @@ export interface RouteFix {
   readonly command: readonly string[];
   /** The other routes that the change admits, such as `all routes with tag red`. Absent if it changes no rule. */
   readonly admits?: string;
-  /** The intent that the operator must confirm, because the filter may separate tenants. */
+  /** The intent that the operator must confirm, because the filter may separate tenants or belong to a manifest. */
   readonly condition?: string;
 }
 

@@ -5,6 +5,7 @@ import type { Address } from "#core/net/prefix";
 import { formatAddress, isMulticast, isSameAddress } from "#core/net/prefix";
 import { groupByKeys } from "#core/util/group-by";
 import { getOrCreate } from "#core/util/maps";
+import { suggestArgv } from "#core/util/suggested-commands";
 import type { ZoneComponent } from "#deployment/liveness/zone-components";
 import type { DeploymentState, UnavailableDatabase } from "#deployment/state/deployment-state";
 import { isPeer, listUnavailableDatabases } from "#deployment/state/deployment-state";
@@ -352,6 +353,8 @@ function buildPacketPaths(
       const isUnavoidable = trace.isGuess && mustCross && isolatesRouter(deployment, met);
       const obstacle = isUnavoidable ? { ...met, certain: true } : met;
       const fix = obstacle.fix ?? suggestFaultFixes(deployment, obstacle)[0];
+      // An obstacle has one command, and `doctor` shows all alternatives.
+      if (fix?.isAlternative) return { ...obstacle, fix: { zone: null, argv: suggestArgv("doctor") } };
       return fix === undefined ? obstacle : { ...obstacle, fix };
     });
     if (trace.deliveredTo === null) recordLookup(trace, { kind: "advertisements" });

@@ -59,6 +59,11 @@ export interface Fix {
   /** Set if the command undoes a change since the baseline. */
   readonly isUndo?: true;
   /**
+   * Set if the command replaces the other commands of the fix, in the situation that its condition describes. It is
+   * printed as a comment, so that a fix does only one thing if it is pasted whole.
+   */
+  readonly isAlternative?: true;
+  /**
    * A precondition that the administrator must confirm before running the command. The text is printed after
    * the word "if".
    */
@@ -94,7 +99,7 @@ export interface Problem {
   readonly isLeading?: boolean;
   /** The next things to check or to do, in order. */
   readonly hints?: readonly Hint[];
-  /** The commands that fix the problem, in order. */
+  /** The commands that fix the problem, in order, and their alternatives. */
   readonly fix?: readonly Fix[];
 }
 

@@ -1,12 +1,12 @@
 /** Finds the routers that the remaining rows show to have lost a port on a transit switch. They stay in their tenants. */
 import type { ZoneView } from "#core/model/index";
 import { listRouterPorts, memoizeByIdentity } from "#core/model/index";
-import { isOwnershipKey, parseOwnershipRecord } from "#core/model/tables/ownership-keys";
 import { CREATOR_KEY, WITHDRAWN_KEY } from "#core/schema/keys/index";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import { groupByKeys } from "#core/util/group-by";
 import type { DeploymentState } from "../state/deployment-state.ts";
 import { findFormerSwitch, listDisconnectedGatewayPorts } from "./former-switches.ts";
+import { listSettingOwners } from "./port-manifests.ts";
 import type { RouterMember } from "./routing-domains.ts";
 
 /** A router port that is no longer connected to its transit switch. */
@@ -43,9 +43,7 @@ function findFormerOwner(view: ZoneView, router: LogicalRouter, port: LogicalRou
       .flatMap((row) => (WITHDRAWN_KEY.has(row) ? [] : (CREATOR_KEY.get(row) ?? [])));
   const candidates = [
     listCreators(port),
-    [...port.external_ids].flatMap(([key, record]) =>
-      isOwnershipKey(key) ? parseOwnershipRecord(record).owner : [],
-    ),
+    listSettingOwners(port),
     listRouterPorts(view, router).flatMap(listCreators),
   ];
   const [only, other] = new Set(candidates.find(({ length }) => length > 0));

@@ -1,5 +1,5 @@
 import type { CtlConnection } from "#analysis/fixes/fix-command";
-import { addCtlOptions, formatFixComment } from "#analysis/fixes/fix-command";
+import { addCtlOptions, commentOutAlternative, formatFixComment } from "#analysis/fixes/fix-command";
 import type { DoctorFinding } from "#analysis/topology/model";
 import { formatCommandLine } from "#core/util/printable";
 import { h } from "../util/dom.ts";
@@ -25,7 +25,7 @@ export function renderContact(contact: DoctorFinding["contact"]): HTMLElement | 
 
 /**
  * Renders a suggested command. The zone, host and condition come first, so that the user reads them before
- * the command.
+ * the command. An alternative is a comment, because a selection can span several commands.
  */
 export function renderCommand(fix: DoctorFinding["fix"][number]): HTMLElement {
   const { zone, host, condition, isInspection } = fix;
@@ -38,7 +38,7 @@ export function renderCommand(fix: DoctorFinding["fix"][number]): HTMLElement {
     "p",
     { class: "command" },
     context === "" ? null : h("small", {}, `${isInspection ? "Inspect" : "Run"} ${context}:`),
-    h("code", {}, new Text(formatCommand(fix))),
+    h("code", {}, new Text(commentOutAlternative(fix, formatCommand(fix)))),
   );
 }
 

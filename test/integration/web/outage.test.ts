@@ -239,3 +239,20 @@ test("an unreadable database pages, so its cause is red", async () => {
   await openTopology(page, file);
   expect(await listOnScreen(page.locator(".cause.unreadable"))).toEqual([expect.stringContaining("az2")]);
 });
+
+test("the next step shows an alternative as a comment, as status does", async () => {
+  const sandbox = await getTenants();
+  const link = "set Logical_Switch_Port lsp-ts-t27-az2-vpc-t27 options:router-port";
+  await changeForTest(sandbox, "ovn-nbctl", {
+    zone: "az2",
+    commands: [`${link}=gone`, "set Logical_Router_Port lrp-vpc-t27-ts-t27 peer=gone"],
+    undo: [`${link}=lrp-vpc-t27-ts-t27`, "clear Logical_Router_Port lrp-vpc-t27-ts-t27 peer"],
+  });
+  const { page, status } = await openPage(sandbox, /IC0401/);
+  const removal = "# ovn-nbctl --db=<REMOTE> lsp-del lsp-ts-t27-az2-vpc-t27";
+  expect(status).toContain(`\n  ${removal}\n`);
+  expect(await page.locator(".next-step code").allTextContents()).toEqual([
+    expect.stringMatching(/^ovn-icctl attach /),
+    `${removal}  # in az2`,
+  ]);
+});

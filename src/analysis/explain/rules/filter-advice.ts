@@ -3,6 +3,7 @@
  * result whose fix can be shown passes through `adviseOnFilters`.
  */
 
+import { addManifestCondition } from "#analysis/fixes/manifest-fixes";
 import { ROUTE_REJECTIONS } from "#analysis/fixes/route-fixes";
 import { assessOpening } from "#analysis/fixes/route-openings";
 import type { Route } from "#core/schema/ic-sb";
@@ -109,7 +110,8 @@ function assessFix(deployment: DeploymentState, zone: string, check: RuleResult)
   if (fix?.command[0] !== "ovn-nbctl") return check;
   const { refusal, condition } = assessOpening(deployment, { ...fix, key: fix.key ?? fix.column, zone });
   if (refusal !== undefined) return { ...rest, fixWithheld: refusal };
-  return condition === undefined ? check : { ...rest, fix: { ...fix, condition } };
+  const command = addManifestCondition(deployment, { zone, argv: fix.command, condition });
+  return command.condition === undefined ? check : { ...rest, fix: { ...fix, condition: command.condition } };
 }
 
 /** Lists the routers that a result can stand for. The list is empty if the zone was not read. */

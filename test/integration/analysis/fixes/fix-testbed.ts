@@ -143,17 +143,26 @@ export class FixTestbed {
   }
 
   /**
+   * Passes all printed lines of a fix to a shell. Like an interactive shell, it continues after a rejected placeholder.
+   *
+   * @param diagnosed the state for which the fix was suggested
+   */
+  async paste(block: readonly Fix[], diagnosed: DeploymentState): Promise<void> {
+    for (const fix of block) await this.#run(fix, diagnosed);
+  }
+
+  /**
    * Runs a suggested command as it is printed, and confirms the plan if the command has one. The default databases
    * of the shell are those of another zone, which the command must not change.
-   *
-   * @param diagnosed the state for which the command was suggested
    */
-  async run(fix: Fix, diagnosed: DeploymentState): Promise<void> {
-    const { zone, argv, host } = fix;
+  async #run(fix: Fix, diagnosed: DeploymentState): Promise<void> {
+    const { zone, argv, host, placeholders, isAlternative } = fix;
     const isChange = argv[0] === "ovn-icctl" && argv[1] !== "sync";
-    if (isChange) await this.converge();
+    const isRun = placeholders === undefined && !isAlternative;
+    if (isChange && isRun) await this.converge();
     // A drain waits until the port has moved.
-    const stopClaiming = isChange ? await followGatewayPriorities(this.#lab.sandbox, "az1") : undefined;
+    const stopClaiming =
+      isChange && isRun ? await followGatewayPriorities(this.#lab.sandbox, "az1") : undefined;
     const { env, azs } = this.#lab.sandbox;
     const [own, other] =
       diagnosed.getConfigIndex(zone ?? "") === 1 ? (["az2", "az1"] as const) : (["az1", "az2"] as const);
@@ -165,7 +174,9 @@ export class FixTestbed {
       PLAIN_PALETTE,
       ctlTargets,
     ).join("\n");
-    const earlier = this.#listCtlTransactions(other);
+    const untouched = isRun ? [other] : [own, other];
+    const listRecords = () => untouched.flatMap((name) => this.#listCtlTransactions(name));
+    const earlier = listRecords();
     const { stdout, stderr, status } = await runProgram(["sh", "-c", script], {
       ...process.env,
       ...env,
@@ -173,9 +184,11 @@ export class FixTestbed {
       PATH: `${BIN_DIRECTORY}:${env["PATH"]}`,
     });
     await stopClaiming?.();
-    expect(status, `${script}\n${stdout}${stderr}`).toBe(0);
-    const added = this.#listCtlTransactions(other).filter((record) => !earlier.includes(record));
-    expect(added, `the changes in ${other} by ${script}`).toEqual([]);
+    const isRejected = !isRun && !isAlternative;
+    expect(status !== 0, `${script}\n${stdout}${stderr}`).toBe(isRejected);
+    if (!isRun) expect(stdout, script).toBe("");
+    const added = listRecords().filter((record) => !earlier.includes(record));
+    expect(added, `the changes in ${untouched.join()} by ${script}`).toEqual([]);
   }
 
   /**

@@ -4,6 +4,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import type { PathSet } from "#analysis/paths/paths";
 import { analyzeReachability, compareReachability } from "#analysis/reachability/index";
+import type { Fix } from "#core/util/problem";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
@@ -101,7 +102,7 @@ function listBystanderPaths(deployment: DeploymentState): string[] {
 }
 
 test.each(sampleCases(RUNNABLE_CASES.filter(({ title }) => !(title in SKIPPED_CASES))))(
-  "the fix for $title runs from a shell of another zone, clears the finding, and loses or opens no other path",
+  "the fix for $title is pasted whole into a shell of another zone, clears the finding, and loses or opens no other path",
   async ({ title, code, mutate }) => {
     const checks = DOCTOR_CHECKS.filter((check) => check.code === code);
     const diagnose = (deployment: DeploymentState) =>
@@ -111,12 +112,21 @@ test.each(sampleCases(RUNNABLE_CASES.filter(({ title }) => !(title in SKIPPED_CA
     const isPending = checks[0]?.awaits === "controller" || UNCONVERGED_CASES.includes(title);
     const before = await (isPending ? testbed.read() : testbed.converge());
     await testbed.expectSameDiagnosisFromDump();
-    const commands = diagnose(before).flatMap(({ fix }) =>
-      fix.filter((command) => !command.placeholders && (!command.host || command.argv[0] === "ovn-appctl")),
+    // The testbed has no hosts.
+    const blocks = diagnose(before).map(({ fix }) =>
+      fix.filter((command) => !command.host || command.argv[0] === "ovn-appctl"),
     );
+    const commands: Fix[] = [];
+    for (const block of blocks) {
+      await testbed.paste(block, before);
+      const complete = block.filter(({ placeholders }) => placeholders === undefined);
+      const pasted = complete.filter(({ isAlternative }) => !isAlternative);
+      // A block without a default leaves the choice to the operator, who takes the first alternative.
+      const chosen = pasted.length > 0 ? [] : complete.slice(0, 1).map(({ isAlternative: _, ...fix }) => fix);
+      await testbed.paste(chosen, before);
+      commands.push(...pasted, ...chosen);
+    }
     expect(commands, "the suggested commands").not.toEqual([]);
-
-    for (const command of commands) await testbed.run(command, before);
     if (isPending) {
       // A change can now be pending in the other zone, but that is another finding.
       const fixed = diagnose(before).map(({ id }) => id);

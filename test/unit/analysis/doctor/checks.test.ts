@@ -99,6 +99,25 @@ test("every upper-case word in a command is a placeholder, and such a command ha
   }
 });
 
+test("each alternative has a condition, and no command runs after one that the shell rejects", () => {
+  const findings = CASES.flatMap(({ mutate }) => getCaseFindings(mutate));
+  for (const { code, fix } of findings) {
+    for (const { condition, isAlternative } of fix) {
+      if (isAlternative) expect(condition, code).toBeDefined();
+      else expect(condition ?? "", code).not.toContain("instead");
+    }
+    const pasted = fix.filter(({ isAlternative, isInspection }) => !isAlternative && !isInspection);
+    const isComplete = pasted.map(({ placeholders }) => placeholders === undefined);
+    expect(isComplete.join(), code).not.toContain("false,true");
+  }
+  const codes = findings.flatMap(({ code, fix }) =>
+    fix.some(({ isAlternative }) => isAlternative) ? code : [],
+  );
+  expect(codes).toEqual(
+    expect.arrayContaining("IC0104 IC0211 IC0215 IC0405 IC0418 IC0427 IC0808".split(" ")),
+  );
+});
+
 test.each(CASES)("status is not healthier than doctor for $code (case %$)", ({ mutate }) => {
   const { deployment } = diagnoseCase(mutate);
   const report = runChecks(deployment, DOCTOR_CHECKS);

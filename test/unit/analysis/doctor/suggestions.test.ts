@@ -78,6 +78,7 @@ test.each([
   const fixes = findings.filter(({ code }) => code === "IC0415").flatMap(({ fix }) => fix);
   expect(fixes.map(({ argv }) => argv)).toEqual(verbs.map((verb) => expect.arrayContaining([verb])));
   expect(fixes.at(-1)?.condition).toMatch(condition);
+  expect(fixes.filter(({ isAlternative }) => isAlternative)).toEqual(record === null ? [] : fixes.slice(-1));
 });
 
 test("suggests a placeholder for a zone that has neither a name nor a label", () => {
@@ -300,5 +301,49 @@ test("a port in the subnet of another switch is moved there, and counts against 
 test("replaces the only gateway of a port in one transaction if the operator must choose the new one", () => {
   expect(listManualCommands(assignGateway(buildTwoGateways(), "lr1-ts1", "gone"), "IC0415")).toEqual([
     expect.stringMatching(/^lrp-set-gateway-chassis lr1-ts1 CHASSIS 19 -- remove .* gateway_chassis /),
+  ]);
+});
+
+const deleteRouterPort: FixtureMutation = (fixture) =>
+  fixture
+    .set("az1.nb", "Logical_Switch_Port", "ts1-az1", { external_ids: { "ovn-ic-apply": "red" } })
+    .set("az1.nb", "Logical_Router", "lr1", { ports: ["lr1-ls1"] })
+    .drop("az1.nb", "Logical_Router_Port", "lr1-ts1");
+
+const deleteSwitchPort: FixtureMutation = (fixture) =>
+  assignGateway(fixture, "lr1-ts1", "gw1")
+    .set("az1.nb", "Logical_Router_Port", "lr1-ts1", {
+      external_ids: { "ovn-ic-apply:options:gateway_mtu": "red" },
+    })
+    .set("az1.nb", "Logical_Switch", "ts1", { ports: ["ts1-az2"] })
+    .drop("az1.nb", "Logical_Switch_Port", "ts1-az1");
+
+test.each([
+  ["IC0401", deleteRouterPort, ["apply", "# attach", "# lsp-del"]],
+  ["IC0414", deleteSwitchPort, ["apply", "# attach"]],
+])("the fix of %s restores a port from the manifest that owns it", (code, mutate, verbs) => {
+  const fixture = new DeploymentFixture();
+  mutate(fixture);
+  const { findings } = runChecks(new DeploymentState(fixture.dumps), DOCTOR_CHECKS, { verbose: true });
+  const fix = findings.find((finding) => finding.code === code)?.fix ?? [];
+  expect(fix.map(({ argv, isAlternative }) => `${isAlternative ? "# " : ""}${argv[1]}`)).toEqual(verbs);
+  expect(fix[0]).toMatchObject({
+    placeholders: ["FILE"],
+    condition: expect.stringContaining("manifest red"),
+  });
+});
+
+test("the pasted fix for a port that only its name links to a switch attaches the router, and does not detach it", () => {
+  const { dumps } = assignGateway(new DeploymentFixture(), "lr1-ts1", "gw1")
+    .set("az1.nb", "Logical_Switch", "ts1", { ports: ["ts1-az2"] })
+    .drop("az1.nb", "Logical_Switch_Port", "ts1-az1")
+    .drop("ic.sb", "Port_Binding", "ts1-az1")
+    .set("az1.nb", "Logical_Router", "lr1", { static_routes: [] })
+    .drop("az1.nb", "Logical_Router_Static_Route");
+  const { findings } = runChecks(new DeploymentState(dumps), DOCTOR_CHECKS);
+  const fix = findings.find(({ code }) => code === "IC0414")?.fix ?? [];
+  expect(fix.map(({ argv, isAlternative }) => [argv[1], isAlternative])).toEqual([
+    ["attach", undefined],
+    ["detach", true],
   ]);
 });

@@ -35,7 +35,12 @@ function listAdvice({ paths }: RouteExplanation) {
   return paths
     .flatMap(({ learnResults }) => learnResults.filter(({ port }) => port !== null))
     .flatMap(({ checks }) => listFailedRules(checks)[0] ?? [])
-    .map(({ fix, fixWithheld }) => fixWithheld ?? (fix && (fix.condition ? "conditional" : "unconditional")));
+    .map(({ fix, fixWithheld }) => fixWithheld ?? (fix && classifyCondition(fix.condition)));
+}
+
+function classifyCondition(condition: string | undefined): string {
+  if (condition === undefined) return "unconditional";
+  return condition.startsWith("manifest red ") ? "manifest" : "conditional";
 }
 
 const forbid: Mutation = (fixture) => {
@@ -61,7 +66,7 @@ test.each<[string, string, Partial<DeploymentPlan>, Mutation[], string]>([
     "10.98.0.0/24",
     { isShared: false },
     [addServiceRoute("10.98.0.0/24")],
-    "unconditional",
+    "manifest",
   ],
   [
     "a prefix that covers a third tenant",
@@ -99,8 +104,8 @@ test.each<[string, string, Partial<DeploymentPlan>, Mutation[], string]>([
   expect([found.verdict, listAdvice(found)]).toEqual(["rejected", [expected]]);
   const printed = [formatRouteVerdict(found), ...suggestRouteCommands(found)].join("\n");
   expect([/ovn-nbctl/.test(printed), /Only if/.test(printed), /as intended/.test(printed)]).toEqual([
-    expected.endsWith("conditional"),
-    expected === "conditional",
+    /conditional|manifest/.test(expected),
+    /^(conditional|manifest)/.test(expected),
     expected === "intended",
   ]);
 });

@@ -1,6 +1,12 @@
 import { defineCheck } from "#analysis/doctor/model/check";
 import { reportDiagnostics } from "#analysis/doctor/reporting/report-diagnostics";
-import { chassisSettingFix, getChassisHost, sbctlFix } from "#analysis/fixes/fixes";
+import {
+  addCondition,
+  asAlternative,
+  chassisSettingFix,
+  getChassisHost,
+  sbctlFix,
+} from "#analysis/fixes/fixes";
 
 export const duplicateGatewayName = defineCheck({
   code: "IC0104",
@@ -13,7 +19,13 @@ export const duplicateGatewayName = defineCheck({
     getKey: ({ subject }) => [subject.name],
     fix: ({ subject: { name } }, zone) => [
       chassisSettingFix(zone.name, getChassisHost(zone, name), "system-id=NAME", { placeholders: ["NAME"] }),
-      sbctlFix(zone.name, "--if-exists", "chassis-del", name),
+      // The shell rejects the placeholder, and would then delete a chassis that is still in use.
+      asAlternative(
+        addCondition(
+          sbctlFix(zone.name, "--if-exists", "chassis-del", name),
+          "the chassis already has its new name",
+        ),
+      ),
     ],
   }),
 });

@@ -1,5 +1,5 @@
 import { defineCheck } from "#analysis/doctor/model/check";
-import { chassisSettingFix, icNbctlFix, syncOnceFix } from "#analysis/fixes/fixes";
+import { asAlternative, chassisSettingFix, icNbctlFix, syncOnceFix } from "#analysis/fixes/fixes";
 import { createFaultId } from "#core/model/diagnostics/faults";
 import type { ZoneView } from "#core/model/index";
 import type { Gateway } from "#core/schema/ic-sb";
@@ -40,7 +40,7 @@ export const vxlanKeyTooLarge = defineCheck({
         rows: [{ database: "icSb", table: "Datapath_Binding", uuid, name }],
         faults: [createFaultId("vxlan-key-range", null, String(key))],
         causedBy: [createFaultId("vxlan-key-range", null, pair.map((gateway) => gateway.name).join(" "))],
-        fix: ic.vxlanMode ? [syncOnceFix(zoneOf(pair[0]))] : [...useGeneve, useVxlanMode],
+        fix: ic.vxlanMode ? [syncOnceFix(zoneOf(pair[0]))] : [...useGeneve, asAlternative(useVxlanMode)],
       };
     }
   },

@@ -1,5 +1,5 @@
 import { defineCheck } from "#analysis/doctor/model/check";
-import { addCondition, ovnCtlFix } from "#analysis/fixes/fixes";
+import { addCondition, asAlternative, ovnCtlFix } from "#analysis/fixes/fixes";
 import { replaceGatewaysFixes } from "#analysis/fixes/gateway-fixes";
 import { describeUnusableChassis } from "#core/model/gateways/chassis";
 import { findActiveGateway, listAssignedGateways } from "#core/model/gateways/gateways";
@@ -38,7 +38,9 @@ export const gatewayChassisUnusable = defineCheck({
           const condition = isInMaintenance
             ? `${chassis} is retired for good`
             : `${chassis} will not become an interconnection gateway of this zone`;
-          const removal = replaceGatewaysFixes(zone, port, [chassis], hasUsable);
+          const removal = replaceGatewaysFixes(zone, port, [chassis], hasUsable).map((fix) =>
+            addCondition(fix, condition),
+          );
           yield {
             zone: zone.name,
             severity: hasUsable ? "warning" : "error",
@@ -46,10 +48,9 @@ export const gatewayChassisUnusable = defineCheck({
             rows: [routerPortRef(port)],
             ...(cause && { causedBy: [cause] }),
             key: [routerPortRef(port), chassis],
-            fix: [
-              ...(isInMaintenance ? finishMaintenanceFixes(zone.name, chassis) : []),
-              ...removal.map((fix) => addCondition(fix, condition)),
-            ],
+            fix: isInMaintenance
+              ? [...finishMaintenanceFixes(zone.name, chassis), ...removal.map(asAlternative)]
+              : removal,
           };
         }
       }

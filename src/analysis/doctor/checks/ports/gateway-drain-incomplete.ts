@@ -1,4 +1,5 @@
 import { defineCheck } from "#analysis/doctor/model/check";
+import { asAlternative } from "#analysis/fixes/fixes";
 import type { ChangeFinding, SimulatedChange } from "#analysis/fixes/simulated-change";
 import { hasGatewayDrainRecord, nbGlobalRef } from "#core/model/index";
 import { suggestArgv, suggestCommand } from "#core/util/suggested-commands";
@@ -33,7 +34,10 @@ export const gatewayDrainIncomplete = defineCheck({
         text: `${finding} on port ${ports[0]}${more}; do not shut down ${name}`,
         rows: [nbGlobalRef(zone.view)],
         key: [name],
-        fix: [fix("drain", `${name} should stay drained`), fix("undrain", `${name} is back in service`)],
+        fix: [
+          fix("drain", `${name} should stay drained`),
+          asAlternative(fix("undrain", `${name} is back in service`)),
+        ],
       };
     }
   },

@@ -1,6 +1,7 @@
 import { defineCheck } from "#analysis/doctor/model/check";
 import { restorePortTypeFixes } from "#analysis/faults/fault-fixes";
-import { attachFix, detachFix, icNbctlFix, nbctlFix } from "#analysis/fixes/fixes";
+import { asAlternative, attachFix, detachFix, icNbctlFix, nbctlFix } from "#analysis/fixes/fixes";
+import { applyManifestFix, preferManifest } from "#analysis/fixes/manifest-fixes";
 import { nbCommand } from "#analysis/fixes/nb-writes";
 import type { ExcusableFinding, SimulatedChange } from "#analysis/fixes/simulated-change";
 import { createFaultId } from "#core/model/diagnostics/faults";
@@ -20,6 +21,7 @@ import {
   sharesSubnet,
 } from "#deployment/domains/former-switches";
 import { listNearestTransits } from "#deployment/domains/local-parts";
+import { findPortManifest } from "#deployment/domains/port-manifests";
 import { isHub } from "#deployment/domains/shared-transits";
 import {
   findConnectedRouter,
@@ -159,19 +161,29 @@ function suggestFixes(
 ): Fix[] {
   const condition = "the router should be attached to this transit switch";
   const attach = { ...attachFix(zone, router, port, formerSwitch ?? "SWITCH"), condition };
+  const manifest = findPortManifest(zone.view, port);
   if (formerSwitch !== undefined) {
     const isSafe =
       listRecordedSwitches(zone.view, router, port).includes(formerSwitch) ||
       zone.view.icSbIndexes.portBySwitch.find(formerSwitch).length === 0;
-    if (isSafe) return [attach];
+    if (isSafe) return preferManifest(zone.name, manifest, attach);
     return [
-      { ...attach, condition: `router ${router.name} is meant to reach the other ports of ${formerSwitch}` },
-      {
+      ...preferManifest(zone.name, manifest, {
+        ...attach,
+        condition: `router ${router.name} is meant to reach the other ports of ${formerSwitch}`,
+      }),
+      asAlternative({
         ...detachFix(zone, router, port, formerSwitch),
         condition: `instead router ${router.name} belongs only to a deleted switch with that name`,
-      },
+      }),
     ];
   }
+  const remove = asAlternative({
+    ...nbctlFix(zone.name, [nbCommand("lrp-del", [port.name])]),
+    condition: "instead this port was on a transit switch that was deleted on purpose",
+  });
+  // The manifest names the switch.
+  if (manifest !== undefined) return [applyManifestFix(zone.name, manifest), remove];
   const placeholders = ["SWITCH"];
   const create = icNbctlFix("--may-exist", "ts-add", "SWITCH");
   return [
@@ -181,9 +193,6 @@ function suggestFixes(
       condition: "you have checked the name, and the transit switch was deleted by mistake",
     },
     { ...attach, placeholders },
-    {
-      ...nbctlFix(zone.name, [nbCommand("lrp-del", [port.name])]),
-      condition: "instead this port was on a transit switch that was deleted on purpose",
-    },
+    remove,
   ];
 }

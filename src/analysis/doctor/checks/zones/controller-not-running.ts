@@ -32,6 +32,7 @@ export const controllerNotRunning = defineCheck({
           host: "the host of the cron job",
           argv: suggestArgv("sync", "--cron", ...listZoneOptions(zone)),
           condition: "the zone runs sync from cron (also add --cron to that job)",
+          isAlternative: true,
         },
       ],
     };

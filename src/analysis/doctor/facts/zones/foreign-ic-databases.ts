@@ -1,4 +1,4 @@
-import { icNbctlFix, nbctlFix, syncOnceFix } from "#analysis/fixes/fixes";
+import { asAlternative, icNbctlFix, nbctlFix, syncOnceFix } from "#analysis/fixes/fixes";
 import { setKey } from "#analysis/fixes/nb-writes";
 import type { OrphanedResources, ZoneView } from "#core/model/index";
 import { getRecordedIcNbUuid } from "#core/model/index";
@@ -76,9 +76,16 @@ function listIcNbFixes(
   const isSuspended = getRecordedIcNbUuid(view) !== null || isOnForeignInterconnection(view);
   return [
     restoreSnapshotFix(),
-    ...(words.length > 0 ? [{ ...icNbctlFix(...words), condition: RECREATED_ON_PURPOSE }] : []),
+    ...(words.length > 0
+      ? [asAlternative({ ...icNbctlFix(...words), condition: RECREATED_ON_PURPOSE })]
+      : []),
     ...(isSuspended
-      ? [{ ...accept, condition: "the missing resources should also be deleted from this zone" }]
+      ? [
+          asAlternative({
+            ...accept,
+            condition: "the missing resources should also be deleted from this zone",
+          }),
+        ]
       : []),
   ];
 }

@@ -29,7 +29,7 @@ import {
 import { DRAIN_STATE_TEXTS } from "#commands/icctl/format/gateways";
 import type { SelectionOptions } from "#commands/icctl/format/selection";
 import { formatFollowUp, hasSelection } from "#commands/icctl/format/selection";
-import { formatContactLines } from "#commands/icctl/format/shell-command";
+import { formatContactLines, formatFixCommand } from "#commands/icctl/format/shell-command";
 import { describeMonitorTimes, describeOnset } from "#commands/icctl/health/monitor-times";
 import type { MonitorTimes } from "#commands/icctl/health/results";
 import type { TerminalPalette, TextStyle } from "#commands/shared/colors";
@@ -353,6 +353,6 @@ function formatCommand(fix: Fix, palette: TerminalPalette, ctlTargets: CtlTarget
   const lines = comment === "" ? [] : palette.wrap(comment, "  # ".length).split("\n");
   return [
     ...lines.map((line) => palette.dim(`  # ${line.trim()}`)),
-    `  ${formatCommandLine(addCtlTarget(fix, ctlTargets))}`,
+    `  ${formatFixCommand(fix, ctlTargets)}`,
   ];
 }

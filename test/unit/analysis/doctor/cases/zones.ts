@@ -157,7 +157,7 @@ export const ZONE_CASES: readonly CheckCase[] = [
     findings: ["IC0104 error", "IC0206 warning", "IC0416 error"],
     fix: [
       "az1: ovs-vsctl set Open_vSwitch . external_ids:system-id=NAME ?",
-      "az1: ovn-sbctl --if-exists chassis-del gw2",
+      "az1: ovn-sbctl --if-exists chassis-del gw2 ?",
     ],
     nearMiss: (fixture) => fixture.set("az1.sb", "Chassis", "gw2", { hostname: "other" }),
     nearMissFindings: ["IC0206 warning"],

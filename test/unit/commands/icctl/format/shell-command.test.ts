@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { formatFixLines, formatTransaction } from "#commands/icctl/format/shell-command";
+import { formatContactLines, formatFixLines, formatTransaction } from "#commands/icctl/format/shell-command";
 import { PLAIN_PALETTE } from "#commands/shared/colors";
 import { createTempDirectory } from "#test/harness/programs/ic-daemon";
 import { PRINT_WORDS, readPrintedWords, SHELLS } from "#test/harness/programs/shell-words";
@@ -32,6 +32,16 @@ describe.each(SHELLS)("%s", (shell) => {
       }
     },
   );
+
+  test("runs neither an alternative, even with a line break, nor the message for a peer", () => {
+    const alternative = { zone: "az1", argv: [...PRINT_WORDS, "a\n", "b"], isAlternative: true } as const;
+    const block = [
+      ...formatContactLines({ zone: "az2", message: "port $(echo c) is down" }, PLAIN_PALETTE),
+      ...formatFixLines({ ...alternative, condition: "it is meant" }, PLAIN_PALETTE),
+      ...formatFixLines({ zone: "az1", argv: [...PRINT_WORDS, "word"] }, PLAIN_PALETTE),
+    ];
+    expect(readPrintedWords(shell, block.join("\n"))).toEqual(["word"]);
+  });
 
   test("does not evaluate a zone name even if comments are disabled", () => {
     const [line = ""] = formatFixLines({ zone: "$(exit 9); exit 9", argv: PRINT_WORDS }, PLAIN_PALETTE);
