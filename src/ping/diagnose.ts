@@ -4,28 +4,14 @@ import type { TunnelCause } from "#core/model/gateways/tunnel-record";
 import { NORTHD_LIMITATIONS } from "#core/model/releases/release-table";
 import { addressKey } from "#core/model/tables/keys";
 import { formatAddress } from "#core/net/prefix";
-import { shellQuote } from "#core/util/printable";
 import { suggestCommand } from "#core/util/suggested-commands";
-import { canCarryDatapathKey, getTunnelOverhead } from "#deployment/gateways/tunnels";
+import { canCarryDatapathKey } from "#deployment/gateways/tunnels";
+import { diagnoseMtu } from "./diagnose-mtu.ts";
 import type { TunnelHostState } from "./host-state.ts";
 import type { LocalGateway, TunnelPort } from "./local-gateway.ts";
-import type { MtuMeasurement, PingMeasurement } from "./measure.ts";
-import { MAX_TESTED_MTU } from "./path-mtu.ts";
+import type { PingMeasurement } from "./measure.ts";
 import type { PingTarget } from "./targets.ts";
-
-const STANDARD_UNDERLAY_MTU = 1500;
-
-/** The verdicts, from worst to best. */
-export const PING_VERDICTS = ["failed", "degraded", "unknown", "healthy"] as const;
-
-/** The interpretation of one measurement. */
-export interface PingDiagnosis {
-  readonly verdict: (typeof PING_VERDICTS)[number];
-  /** The observed problem, or null if there is none. */
-  readonly reason: string | null;
-  /** The next things to check or to do, in order. */
-  readonly hints: readonly string[];
-}
+import type { PingDiagnosis } from "./verdicts.ts";
 
 /** A diagnosis with the cause that the watcher records. Only the failures that the watcher can find have a cause. */
 export interface DiagnosisWithCause extends PingDiagnosis {
@@ -43,11 +29,6 @@ export interface PingContext {
   readonly untestedZones: readonly string[] | null;
   /** The measurements of all targets. */
   readonly measurements: readonly PingMeasurement[];
-}
-
-/** Returns the worst verdict, or `unknown` if there are no paths. */
-export function getWorstVerdict(paths: readonly PingDiagnosis[]): PingDiagnosis["verdict"] {
-  return PING_VERDICTS.find((verdict) => paths.some((path) => path.verdict === verdict)) ?? "unknown";
 }
 
 function suggestDoctor(): string {
@@ -122,7 +103,9 @@ export function diagnosePing(measurement: PingMeasurement, context: PingContext)
       `${sent - received} of ${sent} packets lost`,
       `check the underlay between ${tunnel.localIp} and ${tunnel.remoteIp} for congestion and errors`,
     );
-  return mtu === undefined ? diagnosis("healthy", null) : diagnoseMtu(measurement, mtu, tunnel, context);
+  return mtu === undefined
+    ? diagnosis("healthy", null)
+    : diagnoseMtu(measurement, mtu, tunnel, context.measurements);
 }
 
 function describeRoute({ route }: TunnelHostState, { remoteIp }: TunnelPort): string {
@@ -254,42 +237,6 @@ function formatFirewallHint({ ipsec, udpPort, localIp, remoteIp }: TunnelPort): 
 
 function listEncapIps({ localIp }: TunnelPort): string[] {
   return localIp.split(",").map((text) => addressKey(text.trim()));
-}
-
-function diagnoseMtu(
-  { target, gatewayMtu: gateway = null }: PingMeasurement,
-  { path, answered }: MtuMeasurement,
-  tunnel: TunnelPort,
-  { measurements }: PingContext,
-): PingDiagnosis {
-  // Without gateway_mtu, VMs are assumed to have the usual MTU: that of a standard underlay minus the headers.
-  const required =
-    gateway ?? STANDARD_UNDERLAY_MTU - getTunnelOverhead(tunnel.type, tunnel.remoteIp, tunnel.ipsec);
-  if (path === null || (answered === null && path < required))
-    return diagnosis(
-      "unknown",
-      "cannot measure the MTU: the replies were inconsistent",
-      "run the command again",
-    );
-  // A sender adapts to an ICMP error, so only packets that get no response are a problem.
-  const limit = answered ?? path;
-  if (limit >= (gateway ?? MAX_TESTED_MTU)) return diagnosis("healthy", null);
-  const port = target.local.routerPort.logical_port;
-  // Suggest the smallest limit, because a single value applies to all remote ports.
-  const smallest = measurements
-    .filter((other) => other.target.local === target.local)
-    .reduce((least, { mtu }) => Math.min(least, mtu?.answered ?? mtu?.path ?? least), limit);
-  const fix = `in this zone, run: ovn-nbctl set Logical_Router_Port ${shellQuote([port])} options:gateway_mtu=${smallest}`;
-  const discovery = limit > path ? `path MTU discovery finds ${path} bytes, but ` : "";
-  const reason = `${discovery}packets larger than ${limit} bytes are dropped, and gateway_mtu of ${port} is ${gateway ?? "not set"}`;
-  if (limit >= required) return diagnosis("healthy", reason, `if a VM has a larger MTU, then ${fix}`);
-  return diagnosis(
-    "degraded",
-    reason,
-    fix,
-    `or increase the underlay MTU between ${tunnel.localIp} and ${tunnel.remoteIp}`,
-    `if the remote port has gateway_mtu, check that no ACL on ${target.local.transitSwitch} drops its ICMP errors`,
-  );
 }
 
 function failure(cause: TunnelCause | undefined, reason: string, ...hints: string[]): DiagnosisWithCause {

@@ -5,7 +5,7 @@ import type { EchoResponseKind } from "#core/net/echo-request";
 import { encodeEchoRequest } from "#core/net/echo-request";
 import type { LocalGateway, TunnelPort } from "./local-gateway.ts";
 import type { EchoExchange } from "./path-mtu.ts";
-import { getFullSize, measureAnsweredSizes, measurePathMtus } from "./path-mtu.ts";
+import { getFullSize, getStandardMtu, measureAnsweredSizes, measurePathMtus } from "./path-mtu.ts";
 import type { EchoPath } from "./pipeline.ts";
 import { traceGatewayMtu, traceRequest, traceResponse } from "./pipeline.ts";
 import type { Prober } from "./prober.ts";
@@ -48,6 +48,12 @@ export type TracedTarget =
   | { readonly tunnel: TunnelPort; readonly path: EchoPath }
   | { readonly tunnel: TunnelPort | null; readonly path: null };
 
+interface TestedTarget {
+  readonly target: PingTarget;
+  readonly tunnel: TunnelPort;
+  readonly path: EchoPath;
+}
+
 /**
  * Checks that a request would leave through exactly one tunnel, and that the tunnel leads to the target's gateway.
  *
@@ -81,7 +87,7 @@ export async function pingTargets(
   { testsMtu, signal }: { readonly testsMtu: boolean; readonly signal: AbortSignal },
 ): Promise<PingMeasurement[]> {
   const measurements = new Map<PingTarget, PingMeasurement>();
-  const traced: { target: PingTarget; tunnel: TunnelPort; path: EchoPath }[] = [];
+  const traced: TestedTarget[] = [];
   for (const target of targets) {
     signal.throwIfAborted();
     const { tunnel, path } = await traceTarget(gateway, prober.connection, target);
@@ -97,7 +103,7 @@ export async function pingTargets(
     const working = paths.filter((path) => replies.get(path) === sizes.length);
     const gatewayMtus = new Map<EchoPath, number | null>();
     for (const path of working) gatewayMtus.set(path, await traceGatewayMtu(prober.connection, path));
-    const mtuPaths = testsMtu ? working : await findFullSizeLosses(gatewayMtus, exchange);
+    const mtuPaths = testsMtu ? working : await findFullSizeLosses(batch, gatewayMtus, exchange);
     const mtus = await measurePathMtus(mtuPaths, exchange);
     const answered =
       mtus.size === 0
@@ -126,16 +132,22 @@ export async function pingTargets(
 }
 
 /**
- * Sends one request of the size of `gateway_mtu` on each path that has the option, and returns the paths
- * without a reply. The caller must measure the MTU of these paths. A missing reply alone does not prove a
+ * Sends one request on each path whose local port has `gateway_mtu`, and returns the paths without a reply. The request
+ * has the largest size that either end is known to send.
+ *
+ * The caller must measure the MTU of these paths. A missing reply alone does not prove a
  * fault: the packet may have been lost at random, or may have caused an ICMP error to which a sender adapts.
  */
 async function findFullSizeLosses(
+  targets: readonly TestedTarget[],
   gatewayMtus: ReadonlyMap<EchoPath, number | null>,
   exchange: EchoExchange,
 ): Promise<EchoPath[]> {
   const sizes = new Map<EchoPath, number[]>();
-  for (const [path, mtu] of gatewayMtus) if (mtu !== null) sizes.set(path, [getFullSize(mtu)]);
+  for (const { target, tunnel, path } of targets) {
+    const [local = null, remote = 0] = [gatewayMtus.get(path), target.remoteRouterPort?.gatewayMtu];
+    if (local !== null) sizes.set(path, [getFullSize(Math.max(local, remote ?? getStandardMtu(tunnel)))]);
+  }
   const replies = await exchange(sizes);
   return [...sizes.keys()].filter((path) => replies.get(path) !== 1);
 }

@@ -1,3 +1,5 @@
+import { getTunnelOverhead } from "#deployment/gateways/tunnels";
+import type { TunnelPort } from "./local-gateway.ts";
 import type { EchoPath } from "./pipeline.ts";
 import { ECHO_REQUEST_BYTES } from "./prober.ts";
 
@@ -15,6 +17,17 @@ export const MAX_TESTED_MTU = 9216;
 /** With 20 sizes per exchange, three exchanges cover all sizes. */
 const SIZES_PER_EXCHANGE = 20;
 const CONFIRMATION_REQUESTS = 3;
+
+const STANDARD_UNDERLAY_MTU = 1500;
+
+/** Returns the usual MTU of a VM, in bytes: that of a standard underlay minus the headers of the tunnel. */
+export function getStandardMtu({
+  type,
+  remoteIp,
+  ipsec,
+}: Pick<TunnelPort, "type" | "remoteIp" | "ipsec">): number {
+  return STANDARD_UNDERLAY_MTU - getTunnelOverhead(type, remoteIp, ipsec);
+}
 
 /** Returns the size of the request that tests a value of `gateway_mtu`. */
 export function getFullSize(gatewayMtu: number): number {

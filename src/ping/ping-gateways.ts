@@ -4,7 +4,7 @@ import type { TlsOptions } from "ovsdb-client-ts";
 import { OvsdbError } from "ovsdb-client-ts";
 import type { ConnectionPool } from "#core/connection/connection-pool";
 import { withPool } from "#core/connection/connection-pool";
-import type { DatabaseEndpoint } from "#core/connection/endpoints";
+import type { DatabaseEndpoint, ZoneEndpoints } from "#core/connection/endpoints";
 import { ProblemError } from "#core/util/problem";
 import { suggestCommand } from "#core/util/suggested-commands";
 import { readHostStates } from "./host-state.ts";
@@ -13,10 +13,11 @@ import { Hypervisors } from "./hypervisor-sessions.ts";
 import type { LocalGateway } from "./local-gateway.ts";
 import { createSbUnreadableError, listHostAddresses, readLocalGateway } from "./local-gateway.ts";
 import { pingTargets } from "./measure.ts";
+import { addPathEnds } from "./path-ends.ts";
 import { Prober } from "./prober.ts";
 import type { PingReport } from "./report.ts";
 import { buildPingReport } from "./report.ts";
-import type { PingTarget } from "./targets.ts";
+import type { PingTarget, ZoneDirectory } from "./targets.ts";
 import {
   buildZoneDirectory,
   findPingTargets,
@@ -41,6 +42,8 @@ export interface GatewayPingOptions {
   readonly chassis?: string | undefined;
   /** The remote zones to test. Default: all. */
   readonly zones?: readonly string[] | undefined;
+  /** The databases of the zones, from which `gateway_mtu` of the remote ports is read. Default: none. */
+  readonly zoneEndpoints?: readonly ZoneEndpoints[] | undefined;
   /** Measures the MTU of each path. Default: only if a packet of the size of `gateway_mtu` gets no reply. */
   readonly testsMtu?: boolean | undefined;
   /** Overrides the TLS settings in the Open vSwitch database for the connection to the zone's SB. */
@@ -67,9 +70,14 @@ export async function pingRemoteGateways(
 ): Promise<PingReport> {
   const { timeout, testsMtu = false, signal = new AbortController().signal, reporter } = options;
   const gateway = await readLocalGateway(timeout, options.chassis);
-  const { targets, untestedZones, hypervisorSessions } = await withPool(options, (pool) =>
-    selectTargets(pool, icSb, gateway, options),
-  );
+  const { targets, untestedZones, hypervisorSessions } = await withPool(options, async (pool) => {
+    const { directory, ...selected } = await selectTargets(pool, icSb, gateway, options);
+    const { zoneEndpoints = [] } = options;
+    return {
+      ...selected,
+      targets: await addPathEnds(pool, zoneEndpoints, directory, selected.targets, timeout),
+    };
+  });
   reporter?.onSending?.();
   const prober = new Prober(gateway.bridge, timeout);
   try {
@@ -96,6 +104,7 @@ async function selectTargets(
   gateway: LocalGateway,
   { zones = [], timeout, sbTls, reporter }: GatewayPingOptions,
 ): Promise<{
+  directory: ZoneDirectory | null;
   targets: PingTarget[];
   untestedZones: string[] | null;
   hypervisorSessions: HypervisorSessions;
@@ -155,8 +164,14 @@ async function selectTargets(
       hints: [`run \`${suggestCommand("status")}\``],
     });
   if (zones.length === 0)
-    return { targets, untestedZones: directory && listUntestedZones(directory, targets), hypervisorSessions };
+    return {
+      directory,
+      targets,
+      untestedZones: directory && listUntestedZones(directory, targets),
+      hypervisorSessions,
+    };
   return {
+    directory,
     targets: targets.filter(({ zone }) => zone !== null && zones.includes(zone)),
     untestedZones: [],
     hypervisorSessions,

@@ -1,10 +1,12 @@
 import { isCutOffFromHypervisors } from "#core/model/gateways/tunnel-record";
 import { formatAddress } from "#core/net/prefix";
-import type { PingContext, PingDiagnosis } from "./diagnose.ts";
-import { diagnosePing, getWorstVerdict } from "./diagnose.ts";
+import type { PingContext } from "./diagnose.ts";
+import { diagnosePing } from "./diagnose.ts";
 import type { TunnelHostState } from "./host-state.ts";
 import type { HypervisorSessions } from "./hypervisor-sessions.ts";
 import type { TunnelPort } from "./local-gateway.ts";
+import type { PingDiagnosis } from "./verdicts.ts";
+import { getWorstVerdict } from "./verdicts.ts";
 
 /** The result for one pair of transit addresses. `json-schema/gateway-ping.json` describes the fields. */
 export interface PingResult extends PingDiagnosis {
@@ -22,6 +24,7 @@ export interface PingResult extends PingDiagnosis {
   readonly pathMtu?: number | null;
   readonly answeredSize?: number | null;
   readonly gatewayMtu?: number | null;
+  readonly remoteGatewayMtu?: number | null;
 }
 
 /** The output of `gateway ping`. */
@@ -75,6 +78,7 @@ export function buildPingReport(context: PingContext, hypervisorSessions: Hyperv
       received,
       ...(mtu && { pathMtu: mtu.path, answeredSize: mtu.answered }),
       ...(gatewayMtu !== undefined && { gatewayMtu }),
+      ...(target.remoteRouterPort && { remoteGatewayMtu: target.remoteRouterPort.gatewayMtu }),
       verdict,
       reason,
       hints,

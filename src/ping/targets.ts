@@ -28,6 +28,15 @@ export interface ActiveTransitPort {
   readonly publishedGateway: string | null;
 }
 
+/** The router port at one end of a path. */
+export interface PathEnd {
+  readonly name: string;
+  /** The manifest that owns the port, if the port was read from NB. */
+  readonly manifest: string | undefined;
+  /** `options:gateway_mtu`, or null if it has no effect. */
+  readonly gatewayMtu: number | null;
+}
+
 /** A local port, a remote port on the same transit switch, and their addresses in one family. */
 export interface PingTarget {
   readonly local: ActiveTransitPort;
@@ -38,6 +47,10 @@ export interface PingTarget {
   readonly isInSb: boolean;
   /** The remote gateway, or null if the remote port is not bound. */
   readonly gateway: string | null;
+  /** The manifest that owns the local port, if the NB of this zone was read. */
+  readonly localManifest?: string | undefined;
+  /** Present if the NB of the remote zone was read. */
+  readonly remoteRouterPort?: PathEnd | undefined;
   /** The transit addresses and the remote port's tunnel key, or null if the ports have no common subnet. */
   readonly addresses: {
     readonly source: EchoEndpoint;

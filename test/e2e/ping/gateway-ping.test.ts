@@ -328,6 +328,28 @@ describe.each(RELEASES)("gateway ping on OVN %s", (release) => {
     },
   );
 
+  scenario("stays degraded until the remote port has the small gateway_mtu too", "23.03.1", async () => {
+    const setMtu = (n: number) =>
+      changeNb(
+        `az${n}`,
+        [`set Logical_Router_Port lr${n}-ts1 options:gateway_mtu=1342`],
+        [`remove Logical_Router_Port lr${n}-ts1 options gateway_mtu`],
+      );
+    const az2 = sandbox.azs.get("az2");
+    const zoneOption = `--az=az2,nb=${az2?.nb},sb=${az2?.sb}`;
+    await underlay.ip("link set gw2 mtu 1400");
+    onTestFinished(() => underlay.ip("link set gw2 mtu 1500"));
+    await setMtu(1);
+    const report = await runPingJson(zoneOption);
+    const degraded = { verdict: "degraded", pathMtu: 1342, gatewayMtu: 1342, remoteGatewayMtu: null };
+    expect(report).toMatchObject({ status: 2, paths: [degraded, degraded] });
+    expect(report.paths[0]?.hints[0]).toContain("Logical_Router_Port lr2-ts1 options:gateway_mtu=1342");
+    await setMtu(2);
+    expect(await runPingJson(zoneOption)).toMatchObject({ status: 0, verdict: "healthy" });
+    const unread = await runPingJson("--az=az2,nb=unix:/nonexistent/nb.sock,sb=unix:/nonexistent/sb.sock");
+    expect([unread.status, unread.paths[0]?.remoteGatewayMtu]).toEqual([0, undefined]);
+  });
+
   scenario("accepts a smaller remote gateway_mtu only while its ICMP errors arrive", null, async () => {
     for (const [n, mtu] of [
       [1, 1442],

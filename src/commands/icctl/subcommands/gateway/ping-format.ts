@@ -5,8 +5,9 @@ import { isCutOffFromHypervisors } from "#core/model/gateways/tunnel-record";
 import { formatAllOf, formatCountedNoun } from "#core/util/counted-noun";
 import { toPrintable } from "#core/util/printable";
 import { suggestCommand } from "#core/util/suggested-commands";
-import { getWorstVerdict, PING_VERDICTS } from "#ping/diagnose";
+import { getStandardMtu } from "#ping/path-mtu";
 import type { PingReport } from "#ping/report";
+import { getWorstVerdict, PING_VERDICTS } from "#ping/verdicts";
 
 /** Formats the summary, the table and the problems. Paths with the same problem share one explanation. */
 export function formatPingReport(report: PingReport, palette: TerminalPalette): string {
@@ -77,10 +78,17 @@ function formatScope({ gateway, paths, untestedZones, untestedAddresses }: PingR
     ),
   );
   const lacksMtu = paths.some(({ gatewayMtu, pathMtu }) => gatewayMtu === null && pathMtu === undefined);
+  const lacksRemoteMtu = paths.some(
+    ({ tunnel, gatewayMtu, remoteGatewayMtu }) =>
+      tunnel && gatewayMtu && gatewayMtu < getStandardMtu(tunnel) && remoteGatewayMtu === undefined,
+  );
   return [
     ...zones,
     ...addresses,
     ...(lacksMtu ? ["Not tested: large packets from ports without gateway_mtu. Use --mtu."] : []),
+    ...(lacksRemoteMtu
+      ? ["Not tested: gateway_mtu of remote ports whose NB was not read. Use --mtu on their gateways."]
+      : []),
     `Not tested: routes, policies, NAT and transit routers. Run \`${suggestCommand("doctor")}\`.\n`,
   ].join("\n");
 }

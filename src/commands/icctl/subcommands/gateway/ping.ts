@@ -69,7 +69,9 @@ async function runPing(options: PingOptions): Promise<number> {
   showProgress("Testing the tunnels");
   let report: PingReport;
   try {
-    report = await pingRemoteGateways((await selectDeployment(options, "read")).icSb, {
+    const { icSb, zones } = await selectDeployment(options, "read");
+    report = await pingRemoteGateways(icSb, {
+      zoneEndpoints: zones,
       chassis: options.chassis,
       zones: options.zone,
       testsMtu: options.mtu,

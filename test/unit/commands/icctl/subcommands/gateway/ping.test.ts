@@ -309,6 +309,41 @@ describe("buildPingReport", () => {
     for (const { hints } of paths) expect(hints[0]).toContain("gateway_mtu=1300");
   });
 
+  const withRemoteMtu = (gatewayMtu: number | null, manifest?: string): PingTarget => ({
+    ...TARGET,
+    remoteRouterPort: { name: "lr2-ts1", manifest, gatewayMtu },
+  });
+
+  it.each([
+    [null, null, 1342, "degraded", ["lr1-ts1", "lr2-ts1"]],
+    [null, undefined, 1342, "degraded", ["lr1-ts1", "<PORT>"]],
+    [1342, null, 1342, "degraded", ["lr2-ts1"]],
+    [1342, 1442, 1342, "degraded", ["lr2-ts1"]],
+    [1442, 1300, 1342, "degraded", ["lr1-ts1"]],
+    [1342, 1342, 1342, "healthy", []],
+    [1342, undefined, 1342, "healthy", []],
+    [1300, null, 1442, "healthy", []],
+  ])(
+    "with gateway_mtu %s here and %s at the far end, a path of %i bytes is %s, and its fix sets %j",
+    (gatewayMtu, remote, limit, verdict, ports) => {
+      const target = remote === undefined ? TARGET : withRemoteMtu(remote);
+      const [path] = buildReport({ target, gatewayMtu, mtu: { path: limit, answered: limit } }).paths;
+      const command = new RegExp(`Logical_Router_Port (\\S+) options:gateway_mtu=${limit}`);
+      expect([path?.verdict, path?.hints.flatMap((hint) => command.exec(hint)?.[1] ?? [])]).toEqual([
+        verdict,
+        ports,
+      ]);
+      expect(path?.reason?.includes("lr2-ts1") ?? false).toBe(ports.includes("lr2-ts1"));
+    },
+  );
+
+  it("names the manifest of each end instead of a command that apply would undo", () => {
+    const target = { ...withRemoteMtu(null, "blue"), localManifest: "red" };
+    const [path] = buildReport({ target, gatewayMtu: 1442, mtu: { path: 1342, answered: 1342 } }).paths;
+    expect(path?.hints.join()).toMatch(/lr1-ts1.*"red".*lr2-ts1.*"blue"/);
+    expect(path?.hints.join()).not.toContain("ovn-nbctl");
+  });
+
   it("starts the summary with the worst verdict", () => {
     const report = buildReport({}, { received: null }, { received: 4 });
     expect(formatPingReport(report, PLAIN_PALETTE)).toMatch(
