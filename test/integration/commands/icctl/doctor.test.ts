@@ -6,7 +6,7 @@ import type { Sandbox } from "#sandbox/index";
 import { parseJsonOutput } from "#test/harness/json-output";
 import { BIN_DIRECTORY } from "#test/harness/programs/built-programs";
 import type { ProgramResult } from "#test/harness/programs/ic-daemon";
-import { createTempDirectory, OVN_IC_COMMAND, runOvnIc, runProgram } from "#test/harness/programs/ic-daemon";
+import { createTempDirectory, OVN_IC_COMMAND, runProgram } from "#test/harness/programs/ic-daemon";
 import { asLiveResult, maskRemotes } from "#test/harness/programs/source-option";
 import { writeNewestSchemas } from "#test/harness/schemas/newest";
 import { startTestSandbox, startTwoSyncedZones, syncOnce } from "#test/harness/zones/zones";
@@ -171,9 +171,7 @@ test("the suggested fixes repair ports and stale rows, and leave filters, routes
   for (const [i, zone] of ["az1", "az2"].entries())
     await sandbox.run("ovn-nbctl", ["lrp-set-gateway-chassis", "lr1-ts1", `gw${i + 1}`], zone);
   await syncAndClaimPorts(sandbox);
-  // The sandbox has no controllers, so the operator takes the alternative to restarting them.
-  for (const zone of ["az1", "az2"])
-    expect(await runOvnIc(sandbox, "sync", "--cron", "--zone", zone)).toMatchObject({ status: 0 });
+  await muteStoppedControllers(sandbox);
   await applyFixes(sandbox);
   await misconfigure(sandbox, ROUTING_MISCONFIGURATIONS);
   await syncAndClaimPorts(sandbox);

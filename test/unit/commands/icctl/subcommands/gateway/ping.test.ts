@@ -314,7 +314,7 @@ describe("buildPingReport", () => {
     remoteRouterPort: { name: "lr2-ts1", manifest, gatewayMtu },
   });
 
-  it.each([
+  it.each<[number | null, number | null | undefined, number, string, string[]]>([
     [null, null, 1342, "degraded", ["lr1-ts1", "lr2-ts1"]],
     [null, undefined, 1342, "degraded", ["lr1-ts1", "<PORT>"]],
     [1342, null, 1342, "degraded", ["lr2-ts1"]],
