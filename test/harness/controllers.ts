@@ -5,7 +5,7 @@ import type { Controller } from "#core/sync/controller/controller";
 import { planFullPass } from "#core/sync/plan/full-pass";
 import type { PlannedTransaction } from "#core/sync/plan/work-item";
 import { RECONCILERS } from "#core/sync/reconcilers/registry";
-import { withDeadline } from "./wait.ts";
+import { waitUntil, withDeadline } from "./wait.ts";
 
 export function describePlan(plan: readonly PlannedTransaction[]): string[] {
   return plan.flatMap(({ database, parts }) =>
@@ -21,6 +21,17 @@ export function listPendingWrites(
   options: Parameters<typeof planFullPass>[2] = {},
 ): string[] {
   return describePlan(planFullPass(controller.view, RECONCILERS, options));
+}
+
+/**
+ * Waits until an active controller has written every switch port that it may write for the current IC-SB. Unlike
+ * `Controller.settled`, this does not need a response from IC-NB.
+ */
+export async function waitForPortWrites(controller: Controller): Promise<void> {
+  await withDeadline(controller.connections.icSb.client.sync(), "icSb replies to the controller");
+  const hasWrites = () =>
+    listPendingWrites(controller).some((write) => write.includes("Logical_Switch_Port:"));
+  await waitUntil(() => controller.state === "active" && !hasWrites(), "the switch ports are written");
 }
 
 /**

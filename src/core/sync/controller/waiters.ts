@@ -13,6 +13,8 @@ export interface WaitersHost {
   readonly commitsInFlight: ReadonlySet<PlannedTransaction>;
   getState(): ControllerState;
   isClosed(): boolean;
+  /** Checks whether ports of other zones wait for a round trip to IC-NB. */
+  awaitsIcNb(): boolean;
 }
 
 /** The pending calls of `Controller.waitUntil`. */
@@ -55,12 +57,13 @@ export class Waiters {
     for (const check of [...this.#checks]) check();
   }
 
-  /** Names the databases that are unavailable or have a transaction in flight, or returns "". */
+  /** Names the databases that are unavailable or have a request in flight, or returns "". */
   describeAwaitedDatabases(): string {
     const { commitsInFlight } = this.#host;
     const unavailable = this.listUnavailableDatabases();
-    const committing = new Set([...commitsInFlight].map(({ database }) => SCHEMAS[database].name));
-    const awaited = unavailable.length > 0 ? unavailable : [...committing];
+    const busy = new Set([...commitsInFlight].map(({ database }) => SCHEMAS[database].name));
+    if (this.#host.awaitsIcNb()) busy.add(SCHEMAS.icNb.name);
+    const awaited = unavailable.length > 0 ? unavailable : [...busy];
     return awaited.length === 0 ? "" : `waiting for ${awaited.join("; ")}`;
   }
 

@@ -1,10 +1,13 @@
-/** Tests the move of a remote port to another gateway while a controller cannot reconcile. */
-import { expect, test } from "vitest";
+/** Tests the move of a remote port to another gateway, and its other changes, while a controller cannot reconcile. */
+import { expect, onTestFinished, test } from "vitest";
+import { startProxy } from "#client/test/fixtures/proxy";
 import { Challenge, isLockHeld } from "#core/connection/lock-probes";
 import { syncZone } from "#core/index";
 import { ZONE_LOCK } from "#core/model/index";
 import { getIcSbChallengeLocks, getPendingMoveLock } from "#core/model/liveness/liveness-protocol";
+import type { ControllerConfig } from "#core/sync/controller/options";
 import { CONTROLLER_RULES } from "#core/sync/reconcilers/index";
+import { waitForPortWrites } from "#test/harness/controllers";
 import { connectTestClient, startCombinedServer } from "#test/harness/databases/combined-server";
 import { insert, namedUuid } from "#test/harness/databases/transact";
 import { WAIT_TIMEOUT_MS, waitUntil } from "#test/harness/wait";
@@ -60,6 +63,69 @@ test("a controller without NB and IC-NB binds a moved port", async () => {
   const { controller } = startController({ ...remotes, nb: "unix:/nonexistent", icNb: "unix:/nonexistent" });
   await waitUntil(isBound, "the port is bound");
   expect(controller.state).toBe("connecting");
+});
+
+/** Starts a controller that reaches IC-NB through a proxy. */
+async function startBehindProxy(
+  remotes: ControllerConfig["remotes"],
+  options: Partial<ControllerConfig> = {},
+) {
+  const proxy = await startProxy({ target: remotes.icNb });
+  onTestFinished(() => proxy.stop());
+  return { ...startController({ ...remotes, icNb: proxy.remote }, options), proxy };
+}
+
+const NEW_ADDRESS = "00:00:00:00:00:09 169.254.0.9/24";
+
+test.each(["daemon", "once"] as const)(
+  "in the mode %s, a stalled IC-NB delays a port's new address, but not its move",
+  async (mode) => {
+    const { remotes, move, isBound, select, update } = await startWithRemotePort();
+    const { controller, proxy, settle } = await startBehindProxy(remotes, { mode });
+    await settle();
+    const before = await select("nb", "Logical_Switch_Port");
+    proxy.stall();
+    await update("icSb", "Port_Binding", { address: NEW_ADDRESS });
+    await waitForPortWrites(controller);
+    await move();
+    await waitUntil(isBound, "the port is bound");
+    await waitForPortWrites(controller);
+    expect(await select("nb", "Logical_Switch_Port")).toEqual(before);
+    expect(controller.settled).toBe(false);
+    expect(controller.describeAwaitedDatabases()).toContain("OVN_IC_Northbound");
+    proxy.resume();
+    await settle();
+    expect(await select("nb", "Logical_Switch_Port")).toMatchObject([{ addresses: NEW_ADDRESS }]);
+  },
+);
+
+test("a move alone needs no round trip to IC-NB", async () => {
+  const { remotes, move, isBound } = await startWithRemotePort();
+  const { controller, proxy, settle, until } = await startBehindProxy(remotes);
+  await settle();
+  proxy.stall();
+  await move();
+  await waitUntil(isBound, "the port is bound");
+  await until(() => controller.settled);
+  expect(controller.view.pendingPorts.size).toBe(0);
+});
+
+test("a standby that takes over during a stall keeps a deleted port until IC-NB is reloaded", async () => {
+  const { remote, remotes, run, select } = await startWithRemotePort();
+  const lock = (await connectTestClient("sb", remote)).lock(ZONE_LOCK);
+  await lock.acquire();
+  const { controller, proxy, until } = await startBehindProxy(remotes);
+  await until(() => controller.state === "standby" && controller.view.pendingPorts.size === 0);
+  proxy.stall();
+  await run("icSb", { op: "delete", table: "Port_Binding", where: [] });
+  await controller.connections.icSb.client.sync();
+  await lock.release();
+  await waitForPortWrites(controller);
+  expect(await select("nb", "Logical_Switch_Port")).toHaveLength(1);
+  proxy.cut();
+  proxy.resume();
+  await until(() => controller.settled);
+  expect(await select("nb", "Logical_Switch_Port")).toEqual([]);
 });
 
 test("a response to a challenge announces a move only while SB lacks it", async () => {

@@ -1,19 +1,24 @@
 // A transit switch that is deleted and created again under the same name, on real servers.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { runProgram } from "#client/test/fixtures/index";
+import { startProxy } from "#client/test/fixtures/proxy";
 import { syncZone } from "#core/sync/pass/sync-zone";
 import type { Sandbox } from "#sandbox/index";
+import { waitForPortWrites } from "#test/harness/controllers";
 import { getDatabaseFile } from "#test/harness/databases/database-clients";
 import { backUpOnline, backUpRemote, whileStopped } from "#test/harness/databases/reset";
 import { createTempDirectory, runOvnIc } from "#test/harness/programs/ic-daemon";
 import { waitUntil } from "#test/harness/wait";
 import {
+  attachToSwitch,
+  createTestController,
   listAdvertisedRoutes,
   listLearnedRoutes,
   selectRows,
   setGateway,
+  settle,
   startTwoSyncedZones,
   startTwoZones,
   syncOnce,
@@ -109,6 +114,30 @@ test("daemons keep their ports if the switch is replaced in one update, or durin
   );
   await settled();
   expect(await readState(sandbox)).toEqual(ATTACHED);
+});
+
+test("a port that arrives while IC-NB is stalled does not count as a survivor", async () => {
+  const sandbox = await startTwoSyncedZones();
+  const proxy = await startProxy({ target: sandbox.icNb });
+  onTestFinished(() => proxy.stop());
+  const { nb = "", sb = "" } = sandbox.azs.get("az1") ?? {};
+  const remotes = { nb, sb, icNb: proxy.remote, icSb: sandbox.icSb };
+  const az1 = createTestController(sandbox, "az1", { remotes });
+  az1.start();
+  await settle(sandbox, az1);
+  proxy.stall();
+  await recreateSwitch(sandbox);
+  // The new tenant's port has another MAC.
+  await sandbox.run("ovn-nbctl", ["lrp-del", "lr1-ts1"], "az2");
+  await attachToSwitch(sandbox, "az2", 3);
+  await syncOnce(sandbox, "az2");
+  await waitForPortWrites(az1);
+  // A reload shows only the new switch, and not the deletion.
+  proxy.cut();
+  proxy.resume();
+  await waitUntil(async () => (await readState(sandbox)).isWithdrawn, "the port is withdrawn");
+  await settle(sandbox, az1);
+  expect(await readState(sandbox)).toEqual(WITHDRAWN);
 });
 
 test("a restored port is withdrawn without being registered on the new switch first", async () => {
