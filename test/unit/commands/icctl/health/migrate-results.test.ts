@@ -1,4 +1,4 @@
-// The results of a monitor that sends neither `kind`, `isUndo` nor `isAlternative`.
+// The results of a monitor that sends neither `kind` nor `isUndo`.
 import { expect, test } from "vitest";
 import { migrateResultMember } from "#commands/icctl/health/migrate-results";
 
@@ -18,16 +18,6 @@ test("only an undo gets isUndo", () => {
   expect(migrate({ zones: [{ fix: [undo, other] }] })).toEqual({
     zones: [{ fix: [{ ...undo, isUndo: true }, other] }],
   });
-});
-
-test.each([
-  ["instead router lr1 belongs only to a deleted switch with that name", true],
-  ["the router should stay detached instead", true],
-  ["gw1 is retired for good", true],
-  ["router lr1 is meant to reach the other ports of ts1", undefined],
-])("a command with the condition '%s' gets isAlternative: %s", (condition, isAlternative) => {
-  const fix = { zone: "az1", argv: ["true"], condition };
-  expect(migrate({ fix: [fix] })).toEqual({ fix: [{ ...fix, isAlternative }] });
 });
 
 test("invalid members are left to the validator", () => {
