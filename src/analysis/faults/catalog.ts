@@ -346,6 +346,13 @@ export const FAULT_CATALOG: Readonly<Record<FaultKind, CatalogEntry>> = {
     text: "The router does not translate a NAT address or VIP at this port or chassis.",
     fix: null,
   },
+  "vip-on-snat-address": {
+    verdict: "broken",
+    subject: "tenant",
+    code: "IC0650",
+    text: "A VIP without a port has the address of an SNAT rule, so the router does not translate the replies of the load balancer's protocol.",
+    fix: null,
+  },
   "reply-mismatch": {
     verdict: "broken",
     subject: "tenant",

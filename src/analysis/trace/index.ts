@@ -64,7 +64,7 @@ export {
 
 // The lookups of a trace, and the tables in which the stages make them.
 
-export { listUnprobedBackends } from "./stages/health-checks.ts";
+export { listUnprobedBackends, listUsedMonitors } from "./stages/health-checks.ts";
 export { classifyHostPorts } from "./stages/host-ports.ts";
 export { affectsBackendTraffic, indexLoadBalancers } from "./stages/load-balancers.ts";
 export type { NatRule } from "./stages/nat-rules.ts";

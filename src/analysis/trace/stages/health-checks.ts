@@ -11,6 +11,7 @@ import { formatAddress } from "#core/net/prefix";
 import { parseVip, parseVipPort, splitBackends } from "#core/net/vips";
 import { FAIL_OPEN_OPTION } from "#core/schema/keys/index";
 import type { LoadBalancer } from "#core/schema/nb";
+import type { ServiceMonitor } from "#core/schema/sb";
 import { groupByKeys } from "#core/util/group-by";
 
 /**
@@ -39,6 +40,13 @@ export function listUnprobedBackends(view: ZoneView, loadBalancer: LoadBalancer,
   return listBackendMonitors(view, loadBalancer, vip).flatMap(({ backend, monitors }) =>
     monitors.length === 0 ? backend : [],
   );
+}
+
+/** Lists the service monitors that the health checks of a load balancer use. */
+export function listUsedMonitors(view: ZoneView, loadBalancer: LoadBalancer): ServiceMonitor[] {
+  return [...loadBalancer.vips.keys()]
+    .filter((vip) => findHealthCheck(view, loadBalancer, vip) !== undefined)
+    .flatMap((vip) => listBackendMonitors(view, loadBalancer, vip).flatMap(({ monitors }) => monitors));
 }
 
 /** OVN does not support health checks for SCTP (ovn-nb(5)). */

@@ -105,6 +105,11 @@ export function findMatchingVip(trace: LookupContext, owner: Owner): VipMatch | 
   };
 }
 
+/** Lists the VIPs without a port that have the destination address of a request or a reply. */
+export function listPortlessVips(trace: LookupContext, owner: Owner): LoadBalancerEndpoint[] {
+  return lookupEndpoints(trace, owner, "vips", null);
+}
+
 /** Whether a packet is a reply from a backend of one of a router's load balancers. */
 export function isFromBackend(trace: LookupContext, router: LogicalRouter): boolean {
   return trace.packet.isReply && lookupEndpoints(trace, router, "backends", trace.packet.service).length > 0;

@@ -45,6 +45,7 @@ import {
 } from "./load-balancers.ts";
 import type { NatRule } from "./nat-rules.ts";
 import { listNatRules, lookupNatRules, selectNatRule } from "./nat-rules.ts";
+import { reverseSnat } from "./snat-vips.ts";
 import {
   checkDatapathSettings,
   checkSettings,
@@ -64,16 +65,12 @@ export function translateOnIngress(
   port: LogicalRouterPort,
   isHairpin: boolean,
 ): TraceState[] {
-  const { view } = before.zone;
   if (!canTranslate(router)) return [before];
   const forced = findForcedSourceAt(before, router, port);
   const isSnatAddress =
     lookupNatRules(before, router, port, "external", "destination").some(hasStatefulSnat) ||
     (forced !== undefined && isSameAddress(forced, before.packet.destination));
-  const snatKind = sharesConnectionTable(view, router) && !isHairpin ? "dnat" : "snat";
-  const received = isSnatAddress
-    ? applyConnection(checkTranslation(before, router), getConnectionTable(before, router._uuid, snatKind))
-    : before;
+  const received = isSnatAddress ? receiveAtSnatAddress(before, router, isHairpin) : before;
   const restored = checkOtherVips(checkTemplates(received, router), router);
   const table = getConnectionTable(restored, router._uuid, "dnat");
   const vip = findMatchingVip(restored, router);
@@ -92,6 +89,14 @@ export function translateOnIngress(
   if (rule.isStateless) return [translatePacket(checked, translation)];
   const stateful = checkSettings(checked, rule.row, rule.nat, "stateful-dnat");
   return [commitConnection(stateful, table, translation), ...bypassTranslation(stateful, rule.row)];
+}
+
+function receiveAtSnatAddress(before: TraceState, router: LogicalRouter, isHairpin: boolean): TraceState {
+  const trace = checkTranslation(before, router);
+  // In a shared table, the lookup of a load balancer reverses SNAT too, so a VIP on the address does no harm.
+  return sharesConnectionTable(trace.zone.view, router) && !isHairpin
+    ? applyConnection(trace, getConnectionTable(trace, router._uuid, "dnat"))
+    : reverseSnat(trace, router, getConnectionTable(trace, router._uuid, "snat"));
 }
 
 function skipLoadBalancer(trace: TraceState, router: LogicalRouter, { row }: VipMatch): TraceState {

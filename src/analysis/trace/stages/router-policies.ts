@@ -8,14 +8,11 @@ import {
   findMarkingPolicy,
   getPolicyPorts,
   listPolicyChoices,
-  resolveRerouteNexthops,
   selectPolicies,
   setsPacketMark,
 } from "#analysis/routing/router-decision";
-import { describeUninstalled, makeUncertain } from "#analysis/routing/uninstalled-rules";
+import { describeUninstalled } from "#analysis/routing/uninstalled-rules";
 import type { RowRef, ZoneView } from "#core/model/index";
-import { memoizePerPass } from "#core/model/index";
-import { listPolicyNexthops } from "#core/model/routing/policies";
 import { mayOverrideRoutes } from "#core/model/routing/policy-actions";
 import type { LogicalRouter, LogicalRouterPort } from "#core/schema/nb";
 import { decide } from "#core/util/enumeration";
@@ -69,7 +66,7 @@ function applyPossiblePolicies(
   const { view } = trace.zone;
   const { matched, uncertain } = lookupRules(
     trace,
-    listUsablePolicies(view, router, selectPolicies(view, router, legs)),
+    selectPolicies(view, router, legs),
     getPolicyPorts(port, legs),
   );
   const possible = [matched, ...uncertain];
@@ -86,17 +83,6 @@ function applyPossiblePolicies(
     return applyPolicy(checked, router, port, rule, listPolicyChoices(view, router, rule, legs));
   });
 }
-
-/** Some releases ignore a reroute policy if only one of its next hops is unusable, so that a lower policy applies. */
-const listUsablePolicies = memoizePerPass(
-  (view: ZoneView, router: LogicalRouter, rules: readonly PolicyRule[]) =>
-    rules.map((rule) =>
-      rule.verdict === "reroute" &&
-      resolveRerouteNexthops(view, router, rule).length < listPolicyNexthops(rule).length
-        ? makeUncertain(rule)
-        : rule,
-    ),
-);
 
 function applyPolicy(
   trace: TraceState,

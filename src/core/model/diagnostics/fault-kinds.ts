@@ -51,6 +51,7 @@ export const FAULT_KINDS = {
   "no-service": { category: "router-address", isolates: true, affectsSegment: true },
   "no-backend": { category: null, isolates: true, affectsSegment: true },
   "not-translated": { category: null, isolates: true, affectsSegment: true },
+  "vip-on-snat-address": { category: null, isolates: false, affectsSegment: false },
   "reply-mismatch": { category: null, isolates: false, affectsSegment: true },
   unsupported: { category: null, isolates: false, affectsSegment: true },
   acl: { category: null, isolates: true, affectsSegment: true },

@@ -59,6 +59,12 @@ export const NORTHD_BEHAVIORS = {
   "nat-may-exceed-recirculation-limit": { since: ["23.06.0"], source: "26.03.1; assumed after 23.03" },
   /** A packet that is translated as it leaves through its ingress port is sometimes lost. */
   "nat-on-ingress-port-unreliable": { since: ["23.06.0"], source: "26.03.1; assumed after 23.03" },
+  /** `lr_in_unsnat` also applies to the packets for a VIP. OVN made this change, and later reverted it. */
+  "unsnat-applies-to-vips": {
+    since: ["22.03.7", "23.03.3", "23.06.3", "23.09.3", "24.03.1", "24.09.0"],
+    until: ["24.03.7", "24.09.4", "25.03.2", "25.09.0"],
+    source: "commits ffe267317 and 342eb7fec",
+  },
   /** A router applies and reverses load balancing at all of its gateway ports instead of one. */
   "load-balancer-on-all-gateway-ports": { since: ["25.03.0"], source: "commit 264c8310c" },
   /** `options:enable_router_port_acl` has no effect. */
@@ -93,6 +99,8 @@ export const NORTHD_BEHAVIORS = {
     until: ["27.03.0"],
     source: "packets on 26.03.1 and 26.09.90",
   },
+  /** A `reroute` policy is skipped if no port leads to one of its next hops. Later, only that next hop is. */
+  "reroute-needs-all-nexthops": { until: ["24.09.0"], source: "packets on 23.03.1, 24.03.9 and 25.03.0" },
   /** A policy with priority 0 is skipped. In earlier releases, it ties with the flow that allows all packets. */
   "skips-policy-priority-zero": { since: ["27.03.0"], source: "packets on 26.09.90" },
   /** A policy whose `output_port` is on another router is skipped. Earlier releases install it. */
@@ -158,6 +166,11 @@ export const NORTHD_LIMITATIONS = {
   "load-balancer-only-on-gateway": { source: "packets on 25.03.0, 26.03.1 and 26.09.90" },
   /** A router with gateway ports translates a backend's reply only if it passes such a port. */
   "load-balancer-reply-needs-gateway-port": { source: "packets on 25.03.0, 26.03.1 and 26.09.90" },
+  /**
+   * A router does not reverse SNAT for the protocol of a VIP that has the SNAT address and no port, except in the
+   * versions with `unsnat-applies-to-vips`.
+   */
+  "vip-skips-unsnat": { source: "packets on 24.03.9, 26.03.1 and 26.09.0" },
   /** A router does not answer a request that it has translated to its own address. */
   "no-answer-after-translation": { source: "packets on 23.03.1 and 26.03.1" },
   /** Other chassis reach a gateway port only through a localnet port of its switch, or through `cr-SWITCHPORT`. */

@@ -79,9 +79,11 @@ function findNexthopSkip(
       ? { reason: "output-port", text: "its output_port is not a port of the router" }
       : null;
   const ports = listRouterPorts(view, router);
-  return hops.some((hop) => selectUsablePort(ports, hop) !== undefined)
-    ? null
-    : skip("no port of the router leads to its next hop");
+  const unusable = hops.filter((hop) => selectUsablePort(ports, hop) === undefined);
+  const isSkipped = versionHasBehavior(version, "reroute-needs-all-nexthops")
+    ? unusable.length > 0
+    : unusable.length === hops.length;
+  return isSkipped ? skip(`no port of the router leads to its next hop ${unusable[0]?.nexthop}`) : null;
 }
 
 /** Checks whether the `output_port` of a policy belongs to another router. */

@@ -33,7 +33,7 @@ interface Case {
    * the real packets.
    */
   readonly oldVerdicts?: readonly string[] | null;
-  /** The verdicts for the versions after 23.03 and before `until`, whose behavior `trace` does not simulate. */
+  /** The verdicts for the versions after 23.03 and before `until`, which behave differently or which `trace` does not simulate. */
   readonly interim?: { readonly until: string; readonly verdicts: readonly string[] };
 }
 
@@ -87,7 +87,40 @@ const TRACK_AT_ROUTER_PORT = "az2 set Logical_Switch_Port ts1-lr2 options:enable
 /** A VIP on the client's switch with a backend in the other zone. */
 const SWITCH_VIP = ["az1 lb-add web 192.0.2.1 10.2.1.10", "az1 ls-lb-add ls1-1 web"];
 
+/** Hides vm1-1 behind an SNAT address that is also a VIP without a port. */
+const addSnatVip = (columns: string) => [
+  "az1 lr-nat-add lr1 snat 169.254.1.1 10.1.1.0/24",
+  `az1 --id=@lb create Load_Balancer name=all 'vips={"169.254.1.1"="10.1.1.77"}' ${columns}`,
+  "az1 add Logical_Router lr1 load_balancer @lb",
+];
+
 const CASES: readonly Case[] = [
+  {
+    title: "a VIP without a port on the SNAT address stops TCP replies, except in 23.03",
+    deployment: twoZoneDeployment(addSnatVip("")),
+    ...OUTBOUND,
+    verdicts: ["reachable", "reachable", "unreachable"],
+    oldVerdicts: ALL,
+    interim: { until: "25.03.2", verdicts: ALL },
+  },
+  {
+    title: "a UDP VIP without a port on the SNAT address stops UDP replies, except in 23.03",
+    deployment: twoZoneDeployment(addSnatVip("protocol=udp")),
+    ...OUTBOUND,
+    verdicts: ["reachable", "unreachable", "reachable"],
+    oldVerdicts: ALL,
+    interim: { until: "25.03.2", verdicts: ALL },
+  },
+  {
+    title: "a reroute policy with one unusable next hop hides a drop policy, except in 23.03",
+    deployment: twoZoneDeployment([
+      "az1 lr-policy-add lr1 20 'ip4.dst == 10.2.1.10' reroute 169.254.1.2,192.0.2.1",
+      "az1 lr-policy-add lr1 10 'ip4.dst == 10.2.1.10' drop",
+    ]),
+    ...OUTBOUND,
+    verdicts: ALL,
+    oldVerdicts: NONE,
+  },
   {
     title: "a router drops a packet that returns from another zone with the router's SNAT address",
     deployment: twoZoneDeployment(

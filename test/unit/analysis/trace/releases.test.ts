@@ -35,6 +35,7 @@ const policy = (action: string, more: Row = {}) => ({ match: `ip4.dst == ${VM2}`
 const onLr1 = (...rows: Row[]) => addPolicies(1, ...rows);
 const redirect = (port: string) => policy("redirect", { output_port: port });
 const OLD_COLUMN = policy("reroute", { nexthop: "169.254.100.77" });
+const PARTLY_USABLE = policy("reroute", { nexthops: [LR2, VIP] });
 const [WEB, BALANCED] = [`vm1 ${VIP} tcp 80`, `lb=${VM2} ok`];
 
 function checkHealth(mapping: string, monitor: Row, options: Row = {}): Setup {
@@ -77,6 +78,12 @@ test.each<[string, Setup, string, Record<string, string>]>([
     [onLr1(policy("reroute", { nexthops: [VIP] }), policy("drop"))],
     "vm1 vm2",
     { [OLD]: "policy" },
+  ],
+  [
+    "a drop below a reroute with one next hop on no network",
+    [onLr1(PARTLY_USABLE, policy("drop"))],
+    "vm1 vm2",
+    { "23.03.1": "policy", "24.03.9": "policy", "24.09.0": "ok" },
   ],
   ["priority 0", [onLr1(policy("drop", { priority: 0 }))], "vm1 vm2", { [NEW]: "policy?", [MAIN]: "ok" }],
   [
@@ -201,6 +208,8 @@ test.each<[string, Row, string, string[], string]>([
   [OLD, OLD_COLUMN, "26.03.1", [], "unsafe"],
   [OLD, OLD_COLUMN, "25.09.2", [], "safe"],
   [OLD, policy("reroute", { nexthops: [LR2] }), "26.03.1", [], "safe"],
+  ["24.03.9", PARTLY_USABLE, "24.09.3", ["IC0663"], "safe"],
+  [OLD, PARTLY_USABLE, "26.03.1", [], "safe"],
   ["26.03.1", OLD_COLUMN, NEW, ["IC0663"], "safe"],
 ])("on %s, with the policy %j, an upgrade to %s", (version, row, target, codes, verdict) => {
   const deployment = deploy([onLr1(row), (fixture) => fixture.runOvnController("az1", version)]);
