@@ -67,6 +67,12 @@ export const NORTHD_BEHAVIORS = {
   },
   /** A router applies and reverses load balancing at all of its gateway ports instead of one. */
   "load-balancer-on-all-gateway-ports": { since: ["25.03.0"], source: "commit 264c8310c" },
+  /** The one gateway port at which a router applies its load balancers can change with each full recompute. */
+  "load-balancer-port-varies": {
+    since: ["24.03.6", "24.09.0"],
+    until: ["25.03.0"],
+    source: "lr_in_dnat and packets on 24.03.9",
+  },
   /** `options:enable_router_port_acl` has no effect. */
   "ignores-router-port-acl": { until: ["24.03.0"], source: "commit 9a0f30756" },
   /** A gateway port with `options:enable_router_port_acl` has a conntrack zone, which makes its ACLs stateful. */

@@ -1,8 +1,11 @@
 /** Lists the flows of a layout, and decides whether a plan has reported the loss of one. */
 import type { PathSet } from "#analysis/paths/paths";
 import { analyzeReachability } from "#analysis/reachability/index";
+import { indexLoadBalancers } from "#analysis/trace/index";
+import { listGatewayPorts } from "#core/model/index";
+import { hasBehavior } from "#core/model/releases/releases";
 import type { Problem } from "#core/util/problem";
-import type { DeploymentState } from "#deployment/state/deployment-state";
+import type { DeploymentState, LoadedZone } from "#deployment/state/deployment-state";
 import type { EditPlan } from "#operations/index";
 import type { PacketHeader } from "#test/harness/packets/frames";
 import type { FlowOutcome, PacketFlow, PacketHost } from "#test/harness/packets/packet-oracle";
@@ -96,6 +99,26 @@ export function dependsOnHash(
     const sets = selectOwnSets(layout, groups);
     return containsPath(sets, sent);
   });
+}
+
+/**
+ * Checks whether a flow leads to a VIP whose router has several gateway ports in each state, in a release that can move
+ * the VIP between them with any change (IC0624).
+ */
+export function dependsOnRecompute(
+  states: readonly DeploymentState[],
+  { routerNames }: Layout,
+  { destination }: PacketHeader,
+): boolean {
+  const hasMovingVip = ({ view }: LoadedZone) =>
+    hasBehavior(view, "load-balancer-port-varies") &&
+    [...view.nb.Logical_Router].some(
+      (router) =>
+        routerNames.includes(router.name) &&
+        listGatewayPorts(view, router).length > 1 &&
+        indexLoadBalancers(view, router).vips.has(destination),
+    );
+  return states.every(({ loadedZones }) => [...loadedZones.values()].some(hasMovingVip));
 }
 
 function selectOwnSets({ routerNames }: Layout, sets: readonly PathSet[]): PathSet[] {

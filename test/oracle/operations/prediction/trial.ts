@@ -19,7 +19,14 @@ import type { Bindings } from "./bindings.ts";
 import { describeBindings, listDifferingPorts, simulateSteps } from "./bindings.ts";
 import type { Change } from "./changes.ts";
 import { drawDrain, drawLayoutChanges } from "./changes.ts";
-import { dependsOnHash, describeOutcome, findLossReport, getRefusalCause, listFlows } from "./flows.ts";
+import {
+  dependsOnHash,
+  dependsOnRecompute,
+  describeOutcome,
+  findLossReport,
+  getRefusalCause,
+  listFlows,
+} from "./flows.ts";
 import type { Layout, ZoneGateways } from "./layout.ts";
 import { listChassis, listHosts } from "./layout.ts";
 import { generatePlatformLayout } from "./platform-layout.ts";
@@ -251,6 +258,10 @@ export class Trial {
       const states = observations.map(({ state }) => state);
       if (report === undefined && dependsOnHash(states, layout, before.sent)) {
         this.#counts.add("flows moved to an ECMP branch that was already broken");
+        return [];
+      }
+      if (report === undefined && dependsOnRecompute(states, layout, before.sent)) {
+        this.#counts.add("flows to a VIP that ovn-northd moved to another gateway port");
         return [];
       }
       this.#counts.add(`flows lost: ${report ?? "unreported"}`);

@@ -25,6 +25,9 @@ function* findAffectedRouters({ name: zone, view }: LoadedZone): Iterable<Findin
   if (hasBehavior(view, FIXED_BEHAVIOR)) return;
   const { release, certain } = detectNorthdRelease(view);
   const northd = `ovn-northd ${certain ? release : `before ${findNextChange(release, FIXED_BEHAVIOR)}`}`;
+  const varies = hasBehavior(view, "load-balancer-port-varies")
+    ? ", which any change in the zone can switch"
+    : "";
   for (const router of view.nb.Logical_Router) {
     if (isGatewayRouter(router)) continue;
     const ports = listGatewayPorts(view, router);
@@ -38,7 +41,7 @@ function* findAffectedRouters({ name: zone, view }: LoadedZone): Iterable<Findin
       zone,
       text:
         `router ${router.name} has load balancer ${first.name}${others.length > 0 ? ` (and ${others.length} more)` : ""} ` +
-        `and several gateway ports (${names.join(", ")}), but ${northd} serves load balancers on only one port`,
+        `and several gateway ports (${names.join(", ")}), but ${northd} serves load balancers on only one port${varies}`,
       rows: [routerRef(router), loadBalancerRef(first)],
       key: [routerRef(router), [first, ...others].map(loadBalancerRef)],
       faults: [first, ...others].flatMap(({ _uuid }) => [
