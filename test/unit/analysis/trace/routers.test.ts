@@ -364,7 +364,13 @@ testRequestSets([
     "a reroute with one unusable next hop",
     [addPolicies(1, reroute("ip4", UNUSED, "192.0.2.1"))],
     "vm1 vm2",
-    "policy? | policy?+no-neighbor",
+    "no-neighbor",
+  ],
+  [
+    "a reroute with one unusable next hop on 24.03",
+    [addPolicies(1, reroute("ip4", UNUSED, "192.0.2.1")), setRelease(1, "24.03.9")],
+    "vm1 vm2",
+    "ok",
   ],
   ["a jump", [addPolicies(1, policy("ip4", "jump"))], "vm1 vm2", "unsupported?"],
   [
