@@ -318,7 +318,13 @@ const deleteSwitchPort: FixtureMutation = (fixture) =>
     .set("az1.nb", "Logical_Switch", "ts1", { ports: ["ts1-az2"] })
     .drop("az1.nb", "Logical_Switch_Port", "ts1-az1");
 
+const deleteSwitch: FixtureMutation = (fixture) =>
+  deleteSwitchPort(fixture)
+    .drop("az1.nb", "Logical_Switch", "ts1")
+    .drop("az1.nb", "Logical_Switch_Port", "ts1-az2");
+
 test.each([
+  ["IC0212", deleteSwitch, ["sync", "apply", "# attach"]],
   ["IC0401", deleteRouterPort, ["apply", "# attach", "# lsp-del"]],
   ["IC0414", deleteSwitchPort, ["apply", "# attach"]],
 ])("the fix of %s restores a port from the manifest that owns it", (code, mutate, verbs) => {
@@ -327,7 +333,7 @@ test.each([
   const { findings } = runChecks(new DeploymentState(fixture.dumps), DOCTOR_CHECKS, { verbose: true });
   const fix = findings.find((finding) => finding.code === code)?.fix ?? [];
   expect(fix.map(({ argv, isAlternative }) => `${isAlternative ? "# " : ""}${argv[1]}`)).toEqual(verbs);
-  expect(fix[0]).toMatchObject({
+  expect(fix.find(({ argv }) => argv[1] === "apply")).toMatchObject({
     placeholders: ["FILE"],
     condition: expect.stringContaining("manifest red"),
   });

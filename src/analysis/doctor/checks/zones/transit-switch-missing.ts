@@ -1,11 +1,13 @@
 import { isTransitSwitchMissingLocally } from "#analysis/doctor/facts/zones/lost-transit-switches";
 import { defineCheck } from "#analysis/doctor/model/check";
 import { attachFix, syncOnceFix } from "#analysis/fixes/fixes";
+import { preferManifest } from "#analysis/fixes/manifest-fixes";
 import { icPortRef, listRouterPorts } from "#core/model/index";
 import type { PortBinding } from "#core/schema/ic-sb";
 import { PORT_ROUTER_KEY } from "#core/schema/keys/index";
 import type { Fix } from "#core/util/problem";
 import { isBindingOfPort } from "#deployment/domains/former-switches";
+import { findPortManifest } from "#deployment/domains/port-manifests";
 import type { LoadedZone } from "#deployment/state/deployment-state";
 
 export const transitSwitchMissing = defineCheck({
@@ -38,5 +40,6 @@ function reattachFixes(zone: LoadedZone, binding: PortBinding): Fix[] {
   const router = view.nb.Logical_Router.get(PORT_ROUTER_KEY.get(binding));
   if (router === undefined) return [];
   const port = listRouterPorts(view, router).find((candidate) => isBindingOfPort(view, binding, candidate));
-  return [attachFix(zone, router, port, binding.transit_switch)];
+  const attach = attachFix(zone, router, port, binding.transit_switch);
+  return preferManifest(zone.name, port && findPortManifest(view, port), attach);
 }
