@@ -99,6 +99,19 @@ test.each(["daemon", "once"] as const)(
   },
 );
 
+test("a stalled IC-NB delays the deletion of a port that changes its switch", async () => {
+  const { remotes, select, update } = await startWithRemotePort();
+  const { controller, proxy, settle } = await startBehindProxy(remotes);
+  await settle();
+  proxy.stall();
+  await update("icSb", "Port_Binding", { transit_switch: "ts2" });
+  await waitForPortWrites(controller);
+  expect(await select("nb", "Logical_Switch_Port")).toHaveLength(1);
+  proxy.resume();
+  await settle();
+  expect(await select("nb", "Logical_Switch_Port")).toEqual([]);
+});
+
 test("a move alone needs no round trip to IC-NB", async () => {
   const { remotes, move, isBound } = await startWithRemotePort();
   const { controller, proxy, settle, until } = await startBehindProxy(remotes);

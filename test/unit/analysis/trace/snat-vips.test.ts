@@ -2,7 +2,13 @@
 import { expect, test } from "vitest";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { analyzeReachability } from "#analysis/reachability/index";
-import { addLoadBalancers, addNat, nat, setRelease } from "#test/harness/analysis/fixture-mutations";
+import {
+  addLoadBalancers,
+  addNat,
+  nat,
+  setRelease,
+  setRouter,
+} from "#test/harness/analysis/fixture-mutations";
 import { deploy, pinRouter, testTraces } from "./scenarios.ts";
 
 const [VM1, OTHER, ADDRESS] = ["10.0.1.10", "10.0.1.77", "169.254.100.1"];
@@ -16,6 +22,13 @@ const share = (release: string, columns = {}) => [
 ];
 const WITH_PORT = { vips: { [`${ADDRESS}:80`]: `${OTHER}:80` } };
 const udpTo = (backend: string) => share("26.03.1", { protocol: "udp", vips: { [ADDRESS]: backend } });
+
+/** The address is only that of a forced SNAT, for which ovn-northd does not skip `lr_in_unsnat`. */
+const FORCED_SNAT = [
+  setRouter(1, { options: { lb_force_snat_ip: ADDRESS } }),
+  addLoadBalancers(1, "lr1", { vips: { [ADDRESS]: OTHER, "192.0.2.1": "10.0.2.10" } }),
+  setRelease(1, "26.03.4"),
+];
 
 testTraces([
   ...["23.06.2", "24.03.0", "24.03.7", "25.03.2", "26.09.0"].map(
@@ -31,6 +44,13 @@ testTraces([
   ["TCP with a UDP load balancer", udpTo(OTHER), TCP, SENT, RETURNED],
   ["UDP with a UDP load balancer", udpTo(OTHER), UDP, SENT, LOST],
   ["UDP from the backend", udpTo(VM1), UDP, SENT, `dst=${VM1} unsupported?`],
+  [
+    "TCP with a forced SNAT",
+    FORCED_SNAT,
+    "vm1 192.0.2.1 tcp 80",
+    `lb=10.0.2.10 ${SENT}`,
+    `dst=${VM1} lb=192.0.2.1 ok`,
+  ],
   ["a VIP with a port", share("26.03.1", WITH_PORT), TCP, SENT, RETURNED],
   ["a VIP on another address", share("26.03.1", { vips: { "192.0.2.1": OTHER } }), TCP, SENT, RETURNED],
 ]);

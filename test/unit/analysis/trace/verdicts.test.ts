@@ -6,6 +6,7 @@ import { PLAIN_PALETTE } from "#commands/shared/colors";
 import type { DeploymentFixture, Row } from "#test/harness/analysis/deployment-fixture";
 import { addAcls, addNat, addPolicies, route } from "#test/harness/analysis/fixture-mutations";
 import { buildUnreachable } from "#test/unit/deployment/state/dump-fixtures";
+import { withdrawPort } from "../doctor/cases/ports.ts";
 import { setRoutes } from "../reachability/fixtures.ts";
 import { createDeploymentWithVms, runTrace, secureVmPorts, summarizeVerdict } from "./fixtures.ts";
 import { onlyRoutes } from "./scenarios.ts";
@@ -370,6 +371,11 @@ test("suggests a new next hop for a static route with an unused one", () => {
   const [other] = runTrace(secureVmPorts(createDeploymentWithVms()).dumps, "vm1", "10.0.2.99").forward.paths;
   expect(other?.obstacles[0]).toMatchObject({ cause: "no-neighbor" });
   expect(other?.obstacles[0]?.fix?.argv).toEqual(["ovn-nbctl", "show", expect.any(String)]);
+});
+
+test("suggests doctor for a withdrawn port, instead of the alternative that deletes it", () => {
+  const [way] = runTrace(withdrawPort(createDeploymentWithVms()).dumps, "vm1", VALID_NEXTHOP).forward.paths;
+  expect(way?.obstacles).toMatchObject([{ cause: "port-withdrawn", fix: { argv: ["ovn-icctl", "doctor"] } }]);
 });
 
 test("an unavailable destination zone makes the verdict unknown", () => {

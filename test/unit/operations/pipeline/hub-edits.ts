@@ -78,7 +78,11 @@ export function attach(name: Name, options: Options = {}, owner?: string): Edit[
   ];
 }
 
-export const updatePort = (name: Name, columns: { options: Options } | { enabled: boolean }, ls = "ts-hub") =>
+export const updatePort = (
+  name: Name,
+  columns: { options?: Options; enabled?: boolean; networks?: string[] },
+  ls = "ts-hub",
+) =>
   edit(name, (txn) => {
     for (const { _uuid } of txn.find("Logical_Router_Port", "name", `${name}-${ls}`))
       txn.update("Logical_Router_Port", _uuid, columns);

@@ -93,7 +93,7 @@ test.each<Case>([
     ["az1/red", "az2/green"],
   ],
   [
-    "a mistyped tag of a router between the ends",
+    "a mistyped tag of a router between the ends, and a new router in another domain",
     [
       attach("red", tagged("a")),
       attach("green", tagged("a")),
@@ -104,7 +104,7 @@ test.each<Case>([
       ],
       [addRoute("red", "10.44.0.0/24", "10.200.0.44"), addRoute("gray", "10.33.0.0/24", "10.200.0.11")],
     ],
-    [setOptions("red", tagged("typo", "a"))],
+    [setOptions("red", tagged("typo", "a")), addNetwork("blue")],
     ["az1/red"],
   ],
   [
@@ -234,9 +234,12 @@ test.each<[string, readonly Step[], string]>([
   expect(await planOn(await buildHub(PAIR), change)).toMatchObject({ waivers: [], losses: [loss] });
 });
 
-test("a fault needs only the waiver of its finding", async () => {
+test.each([
+  ["a disabled port", setEnabled("red", false)],
+  ["an address outside the transit subnet", updatePort("red", { networks: ["169.254.7.11/24"] })],
+])("a fault needs only the waiver of its finding: %s", async (_, fault) => {
   const state = await buildHub([SERVICE, attach("red", ONLY_SERVICE, "red")]);
-  const { waivers, losses, errors } = await planOn(state, [setEnabled("red", false)]);
+  const { waivers, losses, errors } = await planOn(state, [fault]);
   expect({ waivers, losses }).toEqual({ waivers: [], losses: ["closed"] });
   expect(errors.map(({ code }) => code)).toEqual([expect.stringMatching(/^IC\d{4}$/)]);
 });

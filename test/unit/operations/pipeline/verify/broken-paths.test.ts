@@ -9,7 +9,21 @@ import type { Probed } from "#operations/pipeline/plan/probe-components";
 import { findBrokenPaths, listLaggingZones } from "#operations/pipeline/verify/broken-paths";
 import { verifyChange } from "#operations/pipeline/verify/verify-change";
 import { UNKNOWN } from "../../liveness-results.ts";
-import { attach, buildHub, detach, dropFrom, ONLY_SERVICE, unbindGateway, updatePort } from "../hub-edits.ts";
+import {
+  addRoute,
+  addSwitch,
+  applySteps,
+  attach,
+  attachPrivate,
+  buildHub,
+  detach,
+  dropFrom,
+  FILTER,
+  ONLY_SERVICE,
+  setOptions,
+  unbindGateway,
+  updatePort,
+} from "../hub-edits.ts";
 import { buildFault, ScriptedSession } from "../scripted-session.ts";
 
 const TIMEOUT_MS = 5000;
@@ -28,14 +42,15 @@ const unbind = (zone: string, port: string): DatabaseEdit<"sb"> => ({
 });
 
 /** Applies an edit to the planned rows. No controller reacts. */
-async function alter(edit: DatabaseEdit): Promise<DeploymentState> {
-  const simulation = new SimulatedDeployment(PLANNED);
+async function alter(edit: DatabaseEdit, planned = PLANNED): Promise<DeploymentState> {
+  const simulation = new SimulatedDeployment(planned);
   await simulation.apply(edit);
   return simulation.getState();
 }
 
 /** The change has created this port. No check of the rows reports it, because it is not on a transit. */
-const BROKEN = await alter(updatePort("red", { enabled: false }, "red-net"));
+const DISABLE_PORT = updatePort("red", { enabled: false }, "red-net");
+const BROKEN = await alter(DISABLE_PORT);
 
 async function verify(live: DeploymentState, faults: Probed[] = [], repairedAt?: number) {
   const scripted = new ScriptedSession(live);
@@ -90,4 +105,26 @@ test("the paths of a zone with an unclaimed port are not judged", () => {
   assert(PLAN.outcome !== null);
   const lagging = listLaggingZones([], [{ zone: "az1", text: "unclaimed" }]);
   expect(findBrokenPaths(BROKEN, PLAN.outcome, lagging)).toEqual([]);
+});
+
+test("another client's filter on the change's own port is not a fault", async () => {
+  assert(PLAN.outcome !== null);
+  const live = await applySteps(PLANNED, [setOptions("red", { [FILTER]: "10.250.0.0/24" })]);
+  expect(compareReachability(PLANNED, live).map(({ effect }) => effect)).toContain("lost");
+  expect(findBrokenPaths(live, PLAN.outcome, new Set())).toEqual([]);
+});
+
+test("a path is not judged if a lagging zone lies between its ends", async () => {
+  // Only green, in az2, connects the routers red and blue of az1.
+  const before = await buildHub([
+    addSwitch("ts-own"),
+    [...attach("green"), attachPrivate("green", "ts-own")],
+    [...attach("blue").slice(0, 1), attachPrivate("blue", "ts-own")],
+    [addRoute("green", "10.22.0.0/16", "169.254.1.22"), addRoute("blue", "10.11.0.0/24", "169.254.1.33")],
+  ]);
+  const { outcome } = await planChange(before, { edits: attach("red") });
+  assert(outcome?.traced !== undefined);
+  const live = await alter(DISABLE_PORT, outcome.traced);
+  expect(findBrokenPaths(live, outcome, new Set())).not.toEqual([]);
+  expect(findBrokenPaths(live, outcome, new Set(["az2"]))).toEqual([]);
 });

@@ -337,6 +337,12 @@ describe("buildPingReport", () => {
     },
   );
 
+  it("suggests no value for an unread remote port whose ICMP errors show a smaller one", () => {
+    const [path] = buildReport({ gatewayMtu: null, mtu: { path: 1300, answered: 1342 } }).paths;
+    const ports = path?.hints.flatMap((hint) => /Logical_Router_Port (\S+)/.exec(hint)?.[1] ?? []);
+    expect(ports).toEqual(["lr1-ts1"]);
+  });
+
   it("names the manifest of each end instead of a command that apply would undo", () => {
     const target = { ...withRemoteMtu(null, "blue"), localManifest: "red" };
     const [path] = buildReport({ target, gatewayMtu: 1442, mtu: { path: 1342, answered: 1342 } }).paths;

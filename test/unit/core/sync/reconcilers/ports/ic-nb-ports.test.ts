@@ -142,6 +142,20 @@ describe("an IC-NB transit switch port", () => {
       operations: ["nb - Logical_Switch_Port tsp1 in Logical_Switch ts1"],
     },
     {
+      name: "without a chassis is not moving, so it loses its NB row while it is not registered",
+      given: mergeRows(twoZones(), {
+        ...transitSwitchPort(),
+        nb: {
+          Logical_Switch: [{ name: "ts1", other_config: { "interconn-ts": "ts1" }, ports: ["tsp1"] }],
+          Logical_Switch_Port: [
+            { name: "tsp1", options: { "interconn-tsp": "tsp1", "requested-tnl-key": "5" } },
+          ],
+        },
+      }),
+      leader: false,
+      operations: ["nb - Logical_Switch_Port tsp1 in Logical_Switch ts1"],
+    },
+    {
       name: "is ignored with an older schema",
       given: mergeRows(twoZones(), transitSwitchPort()),
       without: ["icNb.Transit_Switch_Port"],
