@@ -67,10 +67,10 @@ export function translateOnIngress(
 ): TraceState[] {
   if (!canTranslate(router)) return [before];
   const forced = findForcedSourceAt(before, router, port);
+  const rules = lookupNatRules(before, router, port, "external", "destination");
   const isSnatAddress =
-    lookupNatRules(before, router, port, "external", "destination").some(hasStatefulSnat) ||
-    (forced !== undefined && isSameAddress(forced, before.packet.destination));
-  const received = isSnatAddress ? receiveAtSnatAddress(before, router, isHairpin) : before;
+    rules.some(hasStatefulSnat) || (forced !== undefined && isSameAddress(forced, before.packet.destination));
+  const received = isSnatAddress ? receiveAtSnatAddress(before, router, isHairpin, rules.length > 0) : before;
   const restored = checkOtherVips(checkTemplates(received, router), router);
   const table = getConnectionTable(restored, router._uuid, "dnat");
   const vip = findMatchingVip(restored, router);
@@ -91,12 +91,18 @@ export function translateOnIngress(
   return [commitConnection(stateful, table, translation), ...bypassTranslation(stateful, rule.row)];
 }
 
-function receiveAtSnatAddress(before: TraceState, router: LogicalRouter, isHairpin: boolean): TraceState {
+/** @param hasNatRule false if only a forced SNAT has the address, which a VIP without a port does not affect */
+function receiveAtSnatAddress(
+  before: TraceState,
+  router: LogicalRouter,
+  isHairpin: boolean,
+  hasNatRule: boolean,
+): TraceState {
   const trace = checkTranslation(before, router);
   // In a shared table, the lookup of a load balancer reverses SNAT too, so a VIP on the address does no harm.
-  return sharesConnectionTable(trace.zone.view, router) && !isHairpin
-    ? applyConnection(trace, getConnectionTable(trace, router._uuid, "dnat"))
-    : reverseSnat(trace, router, getConnectionTable(trace, router._uuid, "snat"));
+  const isShared = sharesConnectionTable(trace.zone.view, router) && !isHairpin;
+  const table = getConnectionTable(trace, router._uuid, isShared ? "dnat" : "snat");
+  return hasNatRule && !isShared ? reverseSnat(trace, router, table) : applyConnection(trace, table);
 }
 
 function skipLoadBalancer(trace: TraceState, router: LogicalRouter, { row }: VipMatch): TraceState {

@@ -26,7 +26,7 @@ export function reverseSnat(trace: TraceState, router: LogicalRouter, table: str
   const vip = listPortlessVips(trace, router).find(
     ({ loadBalancer }) => getTracedProtocol(loadBalancer.protocol) === protocol,
   );
-  if (vip === undefined || findConnection(trace, table)?.row?.table !== "NAT") return restored;
+  if (vip === undefined || findConnection(trace, table)?.row == null) return restored;
   const row = loadBalancerRef(vip.loadBalancer);
   const address = formatAddress(packet.destination);
   const cause = `load balancer ${row.name} has the SNAT address ${address} of router ${router.name} as a VIP without a port`;

@@ -51,6 +51,13 @@ testTraces([
     `lb=10.0.2.10 ${SENT}`,
     `dst=${VM1} lb=192.0.2.1 ok`,
   ],
+  [
+    "TCP with a forced SNAT whose address a NAT rule has too",
+    [...FORCED_SNAT, addNat(1, nat("snat", ADDRESS, "10.9.0.0/24"))],
+    "vm1 192.0.2.1 tcp 80",
+    `lb=10.0.2.10 ${SENT}`,
+    `dst=${VM1} lb=192.0.2.1 vip-on-snat-address`,
+  ],
   ["a VIP with a port", share("26.03.1", WITH_PORT), TCP, SENT, RETURNED],
   ["a VIP on another address", share("26.03.1", { vips: { "192.0.2.1": OTHER } }), TCP, SENT, RETURNED],
 ]);
