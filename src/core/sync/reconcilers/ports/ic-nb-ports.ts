@@ -60,7 +60,7 @@ function findKeyOfMovingPort(view: ZoneView, port: IcPortSpec): string | undefin
   const { on, chassis, copy } = port;
   const key = TUNNEL_KEY_OPTION.get(copy);
   // Only a switch port is released for an absent chassis; see `hasLeftZone`.
-  const mayBeMoving = isRouterPort(port) ? view.sbIndexes.chassisByName.has(chassis) : chassis !== "";
+  const mayBeMoving = !isRouterPort(port) || view.sbIndexes.chassisByName.has(chassis);
   if (key === undefined || !mayBeMoving) return undefined;
   return view.icSbIndexes.portBySwitchAndKey.has(joinKey(on, key)) ? undefined : key;
 }

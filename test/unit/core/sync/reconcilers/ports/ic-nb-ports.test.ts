@@ -142,18 +142,22 @@ describe("an IC-NB transit switch port", () => {
       operations: ["nb - Logical_Switch_Port tsp1 in Logical_Switch ts1"],
     },
     {
-      name: "without a chassis is not moving, so it loses its NB row while it is not registered",
+      name: "keeps its NB row if its chassis is cleared while it is not registered",
       given: mergeRows(twoZones(), {
         ...transitSwitchPort(),
         nb: {
           Logical_Switch: [{ name: "ts1", other_config: { "interconn-ts": "ts1" }, ports: ["tsp1"] }],
           Logical_Switch_Port: [
-            { name: "tsp1", options: { "interconn-tsp": "tsp1", "requested-tnl-key": "5" } },
+            {
+              name: "tsp1",
+              addresses: ["02:00:00:00:00:01"],
+              options: { "interconn-tsp": "tsp1", "requested-tnl-key": "5" },
+            },
           ],
         },
       }),
       leader: false,
-      operations: ["nb - Logical_Switch_Port tsp1 in Logical_Switch ts1"],
+      operations: [],
     },
     {
       name: "is ignored with an older schema",
