@@ -112,6 +112,15 @@ test("if the new switch has a new port, the router can be detached, and keeping 
   expect(deployment.getReservations("ts1")).toEqual({ "169.254.100.9/24": "az2/new" });
 });
 
+test("no command is pasted for a router whose switch was deleted in all zones, and has a new port", async () => {
+  const deployment = await createRecreated(lose(1), lose(2));
+  await attach(deployment, { zone: "az2", router: "new", transit: "ts1", addresses: ["169.254.100.9/24"] });
+  const fixes = runChecks(deployment.state, DOCTOR_CHECKS).findings.flatMap(({ code, fix }) =>
+    code === "IC0414" ? fix : [],
+  );
+  expect(fixes.map(({ isAlternative }) => isAlternative)).toEqual([true, true, true, true]);
+});
+
 test("detach does not delete a disconnected port of another switch", async () => {
   const deployment = await createRecreated(lose(1), lose(2));
   const link = { ...getLink(1), transit: "ts2" };

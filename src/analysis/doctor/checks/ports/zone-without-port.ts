@@ -109,7 +109,7 @@ export const zoneWithoutPort = defineCheck({
         ],
         fix: mistyped
           ? restorePortTypeFixes(zone, routerPortRef(port))
-          : suggestFixes(zone, router, port, transitSwitch),
+          : suggestFixes(zone, router, port, transitSwitch, stranded.length > 0),
       };
     }
   },
@@ -152,12 +152,16 @@ function listBindingTransits(deployment: DeploymentState, binding: PortBinding):
  * Builds the commands that reattach a port. An unknown switch is a placeholder. It may have been deleted, so the
  * operator must either recreate it or finish the removal. If only its name links the port to a switch that has other
  * ports, another tenant may have reused the name.
+ *
+ * @param isLostElsewhere whether another zone has lost its port too, as after the deletion of the switch in IC-NB.
+ * Attaching is then no default, because it can join two tenants.
  */
 function suggestFixes(
   zone: LoadedZone,
   router: LogicalRouter,
   port: LogicalRouterPort,
   formerSwitch: string | undefined,
+  isLostElsewhere: boolean,
 ): Fix[] {
   const condition = "the router should be attached to this transit switch";
   const attach = { ...attachFix(zone, router, port, formerSwitch ?? "SWITCH"), condition };
@@ -167,11 +171,12 @@ function suggestFixes(
       listRecordedSwitches(zone.view, router, port).includes(formerSwitch) ||
       zone.view.icSbIndexes.portBySwitch.find(formerSwitch).length === 0;
     if (isSafe) return preferManifest(zone.name, manifest, attach);
+    const keep = {
+      ...attach,
+      condition: `router ${router.name} is meant to reach the other ports of ${formerSwitch}`,
+    };
     return [
-      ...preferManifest(zone.name, manifest, {
-        ...attach,
-        condition: `router ${router.name} is meant to reach the other ports of ${formerSwitch}`,
-      }),
+      ...preferManifest(zone.name, manifest, isLostElsewhere ? asAlternative(keep) : keep),
       asAlternative({
         ...detachFix(zone, router, port, formerSwitch),
         condition: `instead router ${router.name} belongs only to a deleted switch with that name`,
