@@ -6,10 +6,10 @@
 import type { Refusal } from "#analysis/doctor/index";
 import { uniqueNameOrUuid } from "#analysis/fixes/fixes";
 import { describeCause, describePathCount, describePathSet } from "#analysis/paths/descriptions";
-import type { PathCause } from "#analysis/paths/paths";
-import { isFaultCause, listEndZones } from "#analysis/paths/paths";
+import type { PathCause, PathSet, ReachabilityChange } from "#analysis/paths/paths";
+import { getNetworkKey, isFaultCause, listEndZones } from "#analysis/paths/paths";
 import { countAllPaths, sortPathSets } from "#analysis/paths/summary";
-import type { ClosedPaths, ComparedStates } from "#analysis/reachability/index";
+import type { ClosedPaths, ComparedStates, PathPrediction } from "#analysis/reachability/index";
 import type { FaultId } from "#core/model/diagnostics/faults";
 import { getFaultId } from "#core/model/diagnostics/faults";
 import { groupByKeys } from "#core/util/group-by";
@@ -26,7 +26,7 @@ import type { PlanStep } from "./change.ts";
 import { areDisjoint } from "./domain-joins.ts";
 import { getClosedPathsWaiver } from "./waivers.ts";
 
-const HINT = "if the paths must stay closed, add an assertion that expects unreachable for each direction";
+const HINT = "if that is intended, a manifest can assert that the stopped requests are unreachable";
 
 /** A router or a zone that a waiver can name. */
 interface EditedSubject {
@@ -46,12 +46,15 @@ interface EditedSubject {
 export function findClosedPathErrors(
   states: ComparedStates,
   steps: readonly PlanStep[],
-  closed: readonly ClosedPaths[],
+  { closed, changes }: PathPrediction,
   refusedFaults: ReadonlySet<FaultId>,
 ): Refusal[] {
   const isRefused = (cause: PathCause) =>
     isFaultCause(cause) && [getFaultId(cause), ...(cause.causedBy ?? [])].some((id) => refusedFaults.has(id));
-  const unwanted = closed.filter((paths) => !paths.causes.some(isRefused) && !isLeak(states, paths));
+  const lacksOnlyReplies = createReplyTest(changes);
+  const unwanted = closed.filter(
+    (paths) => !paths.causes.some(isRefused) && !lacksOnlyReplies(paths) && !isLeak(states, paths),
+  );
   if (unwanted.length === 0) return [];
   const edited = listEditedSubjects(states[1], steps);
   const blamed = sortPathSets(unwanted).flatMap((paths) =>
@@ -71,6 +74,23 @@ export function findClosedPathErrors(
         waiver: getClosedPathsWaiver(name),
         ...(router && { subjects: { members: [router] } }),
       };
+    });
+}
+
+/**
+ * Returns a function that checks whether the same change isolates the reverse of all paths of a set. A filter that
+ * stops the requests of one direction also stops the replies of the other. That direction cannot have an assertion of its
+ * own, because its requests still arrive.
+ */
+function createReplyTest(changes: readonly ReachabilityChange[]): (paths: PathSet) => boolean {
+  const isolated = changes
+    .filter(({ effect }) => effect === "isolated")
+    .map(({ sources, destinations }) => ({ sources, targets: new Set(destinations.map(getNetworkKey)) }));
+  const bySource = groupByKeys(isolated, ({ sources }) => sources.map(getNetworkKey));
+  return ({ sources, destinations }) =>
+    destinations.every((destination) => {
+      const reverse = bySource.get(getNetworkKey(destination)) ?? [];
+      return sources.every((source) => reverse.some(({ targets }) => targets.has(getNetworkKey(source))));
     });
 }
 

@@ -238,7 +238,7 @@ async function planInState(
       ...diagnosis.errors,
       ...(request.gatewayDrain ? [] : routerLosses),
       ...(request.refusesClosedPaths && paths
-        ? findClosedPathErrors([before, after], steps, paths.closed, diagnosis.refusedFaults)
+        ? findClosedPathErrors([before, after], steps, paths, diagnosis.refusedFaults)
         : []),
       ...findRecordedFaultErrors(unscoped, paths?.changes ?? [], muted),
       ...unknown.filter((zone) => request.requiresPeers || !isPeer(zone)).map(createUnreadableZoneError),

@@ -21,7 +21,7 @@ export const ROUTERS = {
 export type Name = keyof typeof ROUTERS;
 
 export const FILTER = "ic-route-filter-learn";
-export const RULES = "ic-route-learn-tag-rules";
+const RULES = "ic-route-learn-tag-rules";
 export const ONLY_SERVICE = { [FILTER]: "10.99.0.0/24" };
 export const tagged = (tag: string, allowed = tag) => ({ "ic-route-tag": tag, [RULES]: `allow:${allowed}` });
 

@@ -74,7 +74,7 @@ test.each<Case>([
   ["a zone that stops advertising", PAIR, [setZoneOption("green", "ic-route-adv", "false")], ["az2"]],
   ["a zone's deny list", PAIR, [setZoneOption("red", "ic-route-denylist", "10.33.0.0/24")], ["az1"]],
   [
-    "a filter beside harmless edits of the other router and of its zone",
+    "a filter, next to harmless edits of the other router and of its zone",
     PAIR,
     [
       setPrivateOptions("red", TYPO),
@@ -108,8 +108,14 @@ test.each<Case>([
     ["az1/red"],
   ],
   [
-    "a filter whose assertion covers only one direction",
+    "a filter whose stopped requests an assertion forbids, although the reverse direction loses its replies",
     PAIR,
+    [setAssertions(["az1/red", "az2/green"]), setPrivateOptions("red", TYPO)],
+    [],
+  ],
+  [
+    "a filter whose assertion covers only one of two routers",
+    onPrivateSwitch("red", "green", "service"),
     [setAssertions(["az1/red", "az2/green"]), setPrivateOptions("red", TYPO)],
     ["az1/red"],
   ],
@@ -150,7 +156,7 @@ test.each<Case>([
     ["az1/red"],
   ],
   [
-    "a mistyped tag, which divides its tenant, beside an edit of a third router",
+    "a mistyped tag, which divides its tenant, next to an edit of a third router",
     [attach("red", tagged("a")), attach("green", tagged("a")), attach("service", tagged("b"))],
     [setOptions("green", tagged("typo", "a")), setOptions("service", tagged("b", "b,c"))],
     ["az2/green"],
