@@ -158,3 +158,19 @@ test("the script prints a command for each missing switch whose records agree", 
     ["unrecorded", expect.anything()],
   ]);
 });
+
+test("a zone that missed the reuse of a name withdraws its port, although IC-SB is as old as its copy", async () => {
+  const sandbox = await startZones();
+  await addTenant(sandbox);
+  const restores = [backUpDatabase(sandbox, "nb"), backUpDatabase(sandbox, "sb")];
+  await sandbox.run("ovn-ic-nbctl", ["ts-del", "ts1", "--", "ts-add", "ts1"]);
+  const uuid = (await sandbox.run("ovn-ic-nbctl", ["get", "Transit_Switch", "ts1", "_uuid"])).trim();
+  await Promise.all(restores.map((restore) => restore()));
+  const [, commands = ""] =
+    /^sb=.*\n([^`]*)/m.exec(readFileSync(join(ROOT, "docs/recovery.md"), "utf8")) ?? [];
+  const variables = `name=ts1 uuid=${uuid} ic="ovn-ic-nbctl --db=${sandbox.icNb}" sb="ovn-ic-sbctl --db=${sandbox.icSb}"`;
+  await runInShell(sandbox, `${variables}\n${commands}`);
+  await syncOnce(sandbox, "az1");
+  const enabled = await sandbox.run("ovn-nbctl", ["get", "Logical_Switch_Port", "ts1-az1", "enabled"], "az1");
+  expect(enabled.trim()).toBe("false");
+});
