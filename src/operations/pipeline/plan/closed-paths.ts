@@ -6,24 +6,21 @@
 import type { Refusal } from "#analysis/doctor/index";
 import { uniqueNameOrUuid } from "#analysis/fixes/fixes";
 import { describeCause, describePathCount, describePathSet } from "#analysis/paths/descriptions";
-import type { PathCause, PathSet, ReachabilityChange } from "#analysis/paths/paths";
-import { getNetworkKey, isFaultCause, listEndZones } from "#analysis/paths/paths";
+import type { PathCause, PathNetwork, PathSet } from "#analysis/paths/paths";
+import { getNetworkKey, isBroken, isFaultCause, listEndZones } from "#analysis/paths/paths";
 import { countAllPaths, sortPathSets } from "#analysis/paths/summary";
 import type { ClosedPaths, ComparedStates, PathPrediction } from "#analysis/reachability/index";
 import type { FaultId } from "#core/model/diagnostics/faults";
 import { getFaultId } from "#core/model/diagnostics/faults";
-import { groupByKeys } from "#core/util/group-by";
+import { groupByKeys, selectDistinct } from "#core/util/group-by";
 import { getOrCreate } from "#core/util/maps";
 import { compareNatural } from "#core/util/natural-order";
 import type { RouterMember } from "#deployment/domains/routing-domains";
 import { findRoutingDomain } from "#deployment/domains/routing-domains";
 import { listRowMembers } from "#deployment/domains/row-domains";
-import { findSharedTransit, isHub } from "#deployment/domains/shared-transits";
-import { isDeclaredPair, listRouterOwners } from "#deployment/domains/tenant-intent";
-import { findTenant } from "#deployment/domains/tenants";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { PlanStep } from "./change.ts";
-import { areDisjoint } from "./domain-joins.ts";
+import { isLeak } from "./closed-leaks.ts";
 import { getClosedPathsWaiver } from "./waivers.ts";
 
 const HINT = "if that is intended, a manifest can assert that the stopped requests are unreachable";
@@ -38,27 +35,87 @@ interface EditedSubject {
   readonly rows: Set<string>;
 }
 
+/** The paths of two states. */
+export interface ComparedPaths {
+  readonly states: ComparedStates;
+  readonly paths: PathPrediction;
+}
+
 /**
  * Returns one error for each edited router or zone that closes paths.
  *
+ * @param undrained the comparison as it would be without the drains of zones, which hide a typo until the undrain
  * @param refusedFaults the faults that already refuse the change, with the waiver of their check
  */
 export function findClosedPathErrors(
-  states: ComparedStates,
+  current: ComparedPaths,
+  undrained: ComparedPaths | null,
   steps: readonly PlanStep[],
-  { closed, changes }: PathPrediction,
   refusedFaults: ReadonlySet<FaultId>,
 ): Refusal[] {
+  const describe = (compared: ComparedPaths, when: string) =>
+    describeClosedPaths(compared.states[1], steps, listUnwantedPaths(compared, refusedFaults), when);
+  const errors = [...describe(current, ""), ...(undrained ? describe(undrained, " after the undrain") : [])];
+  return selectDistinct(errors, ({ waiver = "" }) => waiver);
+}
+
+function listUnwantedPaths(
+  { states, paths: { closed, changes } }: ComparedPaths,
+  refusedFaults: ReadonlySet<FaultId>,
+): ClosedPaths[] {
   const isRefused = (cause: PathCause) =>
     isFaultCause(cause) && [getFaultId(cause), ...(cause.causedBy ?? [])].some((id) => refusedFaults.has(id));
-  const lacksOnlyReplies = createReplyTest(changes);
-  const unwanted = closed.filter(
-    (paths) => !paths.causes.some(isRefused) && !lacksOnlyReplies(paths) && !isLeak(states, paths),
+  // A filter that stops the requests of one direction also stops the replies of the other. That direction cannot have an
+  // assertion of its own, because its requests still arrive.
+  const isolated = changes.filter(({ effect }) => effect === "isolated");
+  const lacksOnlyReplies = createCoverageTest(isolated.map(reverse), getNetworkKey);
+  // The repair of a duplicate prefix returns its traffic to the other router.
+  const repaired = changes.filter(({ effect, before }) => effect === "gained" && isBroken(before));
+  const wasMisdirected = createCoverageTest(repaired, ({ prefix }) => prefix);
+  return closed.filter(
+    (paths) =>
+      !(
+        paths.causes.some(isRefused) ||
+        lacksOnlyReplies(paths) ||
+        wasMisdirected(paths) ||
+        isLeak(states, paths)
+      ),
   );
-  if (unwanted.length === 0) return [];
-  const edited = listEditedSubjects(states[1], steps);
-  const blamed = sortPathSets(unwanted).flatMap((paths) =>
-    selectSubjects(states[1], edited, paths).map((subject) => ({ ...paths, subject })),
+}
+
+function reverse({ sources, destinations }: PathSet): PathSet {
+  return { sources: destinations, destinations: sources };
+}
+
+/** Returns a function that checks whether `sets` have all paths of another set, if networks are compared by their keys. */
+function createCoverageTest(
+  sets: readonly PathSet[],
+  getKey: (network: PathNetwork) => string,
+): (paths: PathSet) => boolean {
+  const indexed = sets.map(({ sources, destinations }) => ({
+    sources,
+    targets: new Set(destinations.map(getKey)),
+  }));
+  const bySource = groupByKeys(indexed, ({ sources }) => sources.map(getKey));
+  return ({ sources, destinations }) =>
+    sources.every((source) => {
+      const candidates = bySource.get(getKey(source)) ?? [];
+      return destinations.every((destination) =>
+        candidates.some(({ targets }) => targets.has(getKey(destination))),
+      );
+    });
+}
+
+function describeClosedPaths(
+  after: DeploymentState,
+  steps: readonly PlanStep[],
+  closed: readonly ClosedPaths[],
+  when: string,
+): Refusal[] {
+  if (closed.length === 0) return [];
+  const edited = listEditedSubjects(after, steps);
+  const blamed = sortPathSets(closed).flatMap((paths) =>
+    selectSubjects(after, edited, paths).map((subject) => ({ ...paths, subject })),
   );
   return [...groupByKeys(blamed, ({ subject }) => [subject.name])]
     .sort(([a], [b]) => compareNatural(a, b))
@@ -69,46 +126,12 @@ export function findClosedPathErrors(
       const reason = first.causes[0] === undefined ? "" : `: ${describeCause(first.causes[0])}`;
       return {
         zone,
-        text: `${describePathCount(countAllPaths(sets), describePathSet(first))} would be closed${reason}`,
+        text: `${describePathCount(countAllPaths(sets), describePathSet(first))} would be closed${when}${reason}`,
         hints: [HINT],
         waiver: getClosedPathsWaiver(name),
         ...(router && { subjects: { members: [router] } }),
       };
     });
-}
-
-/**
- * Returns a function that checks whether the same change isolates the reverse of all paths of a set. A filter that
- * stops the requests of one direction also stops the replies of the other. That direction cannot have an assertion of its
- * own, because its requests still arrive.
- */
-function createReplyTest(changes: readonly ReachabilityChange[]): (paths: PathSet) => boolean {
-  const isolated = changes
-    .filter(({ effect }) => effect === "isolated")
-    .map(({ sources, destinations }) => ({ sources, targets: new Set(destinations.map(getNetworkKey)) }));
-  const bySource = groupByKeys(isolated, ({ sources }) => sources.map(getNetworkKey));
-  return ({ sources, destinations }) =>
-    destinations.every((destination) => {
-      const reverse = bySource.get(getNetworkKey(destination)) ?? [];
-      return sources.every((source) => reverse.some(({ targets }) => targets.has(getNetworkKey(source))));
-    });
-}
-
-/**
- * Checks whether paths cross a shared transit between different tenants or owners, and are not declared. The tenants
- * are those before the change, because a typo in a tag divides a tenant, and must not excuse itself. Only marking a
- * private transit as shared divides it on purpose.
- */
-function isLeak([before, after]: ComparedStates, paths: ClosedPaths): boolean {
-  const { from, to, sources, destinations, removedCrossings } = paths;
-  const wasShared = removedCrossings.some(({ transit }) => findSharedTransit(before, transit) !== null);
-  const isShared = wasShared || removedCrossings.some(({ transit }) => isHub(after, transit));
-  if (from === null || to === null || !isShared) return false;
-  const state = wasShared ? before : after;
-  const areSeparate =
-    findTenant(state, from) !== findTenant(state, to) ||
-    areDisjoint(listRouterOwners(state, from), listRouterOwners(state, to));
-  return areSeparate && !isDeclaredPair(after, [from, to], () => [...sources, ...destinations]);
 }
 
 /** Lists the routers whose rows the steps write, and the zones whose options they write. */

@@ -27,9 +27,9 @@ import { SimulatedDeployment } from "../simulate/simulated-deployment.ts";
 import { simulateUndrain } from "../simulate/zone-drain.ts";
 import { findAttachmentWarnings, findDownTunnelWarnings } from "./attachment-warnings.ts";
 import type { ChangePlan, ChangeRequest, PlanStep } from "./change.ts";
+import type { ComparedPaths } from "./closed-paths.ts";
 import { findClosedPathErrors } from "./closed-paths.ts";
 import { classifyComponents, listBusyComponents } from "./components.ts";
-import type { LocatedJoin } from "./domain-joins.ts";
 import { findDomainJoins } from "./domain-joins.ts";
 import { planWithLimitations } from "./limitations.ts";
 import { listConnections, summarizePathEffects } from "./path-effects.ts";
@@ -209,13 +209,14 @@ async function planInState(
   // like a filter that separates tenants, so that the undrain itself would count as a join.
   const drained = listDrainedZones(before);
   const mayHideJoin = !request.gatewayDrain && listDrainedZones(after).some((zone) => drained.includes(zone));
-  if (
+  const undrained =
     paths !== null &&
     retiredZones.length === 0 &&
     drained.length > 0 &&
     (mayHideJoin || domainJoins.length > 0)
-  )
-    domainJoins = await findJoinsWithoutDrains([unrenamed ?? before, after], isAffected, recovering);
+      ? await compareWithoutDrains([unrenamed ?? before, after], isAffected)
+      : null;
+  if (undrained) domainJoins = findDomainJoins(...undrained.states, undrained.paths.routed, recovering);
   const routerLosses = converged
     ? findRouterTrafficErrors([unchanged.state, after], diagnosis.refusedFaults)
     : [];
@@ -238,7 +239,7 @@ async function planInState(
       ...diagnosis.errors,
       ...(request.gatewayDrain ? [] : routerLosses),
       ...(request.refusesClosedPaths && paths
-        ? findClosedPathErrors([before, after], steps, paths, diagnosis.refusedFaults)
+        ? findClosedPathErrors({ states: [before, after], paths }, undrained, steps, diagnosis.refusedFaults)
         : []),
       ...findRecordedFaultErrors(unscoped, paths?.changes ?? [], muted),
       ...unknown.filter((zone) => request.requiresPeers || !isPeer(zone)).map(createUnreadableZoneError),
@@ -302,19 +303,18 @@ export async function convergeAfterSteps(
   return simulation.converge(reconcilers);
 }
 
-/** Lists the joins between two states as they would be after the undrain of all zones. */
-async function findJoinsWithoutDrains(
+/** Compares the paths of two states as they would be after the undrain of all zones. */
+async function compareWithoutDrains(
   states: readonly [DeploymentState, DeploymentState],
   isAffected: DomainFilter,
-  recovering: readonly string[],
-): Promise<LocatedJoin[]> {
+): Promise<ComparedPaths> {
   const [before, after] = [await simulateUndrain(states[0]), await simulateUndrain(states[1])];
   // Pass the original states to `isAffected`. It compares rows, and would take the rows that the two
   // simulations have inserted for differences.
-  const { routed } = predictReachability(before, after, (domain) =>
+  const paths = predictReachability(before, after, (domain) =>
     isAffected({ ...domain, deployment: states[domain.index] ?? domain.deployment }),
   );
-  return findDomainJoins(before, after, routed, recovering);
+  return { states: [before, after], paths };
 }
 
 /** Selects the routing domains whose paths a change can affect. */

@@ -13,6 +13,7 @@ import {
   buildHub,
   connect,
   detach,
+  drain,
   dropFrom,
   edit,
   FILTER,
@@ -36,6 +37,8 @@ const onPrivateSwitch = (...names: Name[]) => [
   names.flatMap((name) => [...addNetwork(name), attachPrivate(name, "ts-own")]),
 ];
 const PAIR = onPrivateSwitch("red", "green");
+
+const DUPLICATE = [...onPrivateSwitch("red", "green", "service"), connect("service", "copy", "10.33.0.1/24")];
 
 const setAssertions = (...paths: [from: string, to: string][]): DatabaseEdit<"icNb"> => ({
   database: "icNb",
@@ -192,6 +195,27 @@ test.each<Case>([
     [],
   ],
   [
+    "a leak through a copied tag without owners, if the router returns to its own tenant",
+    [attach("red", tagged("a")), attach("green", tagged("a")), attach("blue", tagged("b"))],
+    [setOptions("green", tagged("b"))],
+    [],
+  ],
+  [
+    "the repair of a duplicate prefix",
+    DUPLICATE,
+    [setPrivateOptions("service", { "ic-route-filter-adv": "10.99.0.0/24" })],
+    [],
+  ],
+  [
+    "a filter that takes a prefix from one router, and gives it to another",
+    [...DUPLICATE, setPrivateOptions("service", { "ic-route-filter-adv": "10.99.0.0/24" })],
+    [
+      setPrivateOptions("service", {}),
+      setPrivateOptions("green", { "ic-route-filter-adv": "10.250.0.0/24" }),
+    ],
+    ["az2/green"],
+  ],
+  [
     "a leak through a copied tag",
     [attach("red", tagged("a"), "red"), attach("green", tagged("a"), "green")],
     [setOptions("green", tagged("b"))],
@@ -255,11 +279,36 @@ test("a request that does not protect paths may close them", async () => {
   expect(plan).toEqual({ waivers: [], losses: ["closed"], errors: [] });
 });
 
-test("a filter that rejects the network of a peer needs a waiver", async () => {
-  const { dumps, rows } = await buildHub(PAIR);
+test("a drain does not hide a typo, and needs no waiver itself", async () => {
+  const state = await buildHub([...PAIR, drain("red")]);
+  expect(await planOn(state, [setPrivateOptions("red", TYPO)])).toMatchObject({
+    waivers: ["az1/red"],
+    losses: [],
+  });
+  expect(await planOn(state, [setPrivateOptions("red", { [FILTER]: "10.0.0.0/8" })])).toMatchObject({
+    errors: [],
+  });
+});
+
+test.each<Case>([
+  ["on a private switch", PAIR, [setPrivateOptions("red", TYPO)], ["az1/red"]],
+  [
+    "that can be a hub's service",
+    [SERVICE, attach("red", ONLY_SERVICE, "red")],
+    [setOptions("red", TYPO)],
+    ["az1/red"],
+  ],
+  [
+    "with another tenant's tag",
+    [...PAIR, setPrivateOptions("red", tagged("a", "a,b")), setPrivateOptions("green", tagged("b", "a,b"))],
+    [setPrivateOptions("red", tagged("a"))],
+    [],
+  ],
+])("the waivers of a filter that rejects a peer's router %s", async (_, start, change, waivers) => {
+  const { dumps, rows } = await buildHub(start);
   const withPeer = new DeploymentState(
     { ...dumps, zones: dumps.zones.slice(0, 1), liveness: undefined },
     { ...rows, zones: rows.zones.slice(0, 1) },
   );
-  expect(await planOn(withPeer, [setPrivateOptions("red", TYPO)])).toMatchObject({ waivers: ["az1/red"] });
+  expect(await planOn(withPeer, change)).toMatchObject({ waivers, losses: ["closed"] });
 });
