@@ -103,6 +103,11 @@ test("the CI of the guide takes a deployment through a series of commits", { tim
     "az2: {routers: {blue: {",
     "az2: {routers: {blue: {options: {ic-route-deny-adv: 10.0.0.0/8}, ",
   );
+  const until = new Date(Date.now() + 86_400_000).toISOString().slice(0, 10);
+  write(
+    "blue",
+    `${read("blue")}allow: [{identity: closed-paths=az2/blue, reason: a pause, until: "${until}"}]\n`,
+  );
   await commit("filter", []);
   await revert(BOTH);
 

@@ -43,6 +43,8 @@ test("a plan shows the endpoint, old and new values, totals and impact, and is t
     "    az1/lr1 10.0.1.0/24 to az2/lr1 10.0.2.0/24",
     "    az2/lr1 10.0.2.0/24 to az1/lr1 10.0.1.0/24",
     "  the monitor will report a failure: the change closes 2 paths",
+    "Waivers:",
+    "  closed-paths=az1/lr1",
     "",
   ].join("\n");
   const filter = "attach az1/lr1 ts1 --learn=192.168.0.0/16";

@@ -73,7 +73,7 @@ test("the sync command that doctor suggests for a cron job finds the zone in the
   const { sandbox, az2 } = await startTwoZones();
   await az2.close();
   const diagnose = () => runOvnIc(sandbox, "doctor", "--check=IC0215");
-  const [, suggested = ""] = /^ +ovn-icctl (sync .*?) +#/m.exec((await diagnose()).stdout) ?? [];
+  const [, suggested = ""] = /^ +# ovn-icctl (sync .*?) +#/m.exec((await diagnose()).stdout) ?? [];
   expect(await runOvnIc(sandbox, ...suggested.split(" "))).toMatchObject({ status: 0 });
   expect(await diagnose()).toMatchObject({ status: 0 });
 });
