@@ -251,7 +251,8 @@ test("the next step shows an alternative as a comment, as status does", async ()
   const { page, status } = await openPage(sandbox, /IC0401/);
   const removal = "# ovn-nbctl --db=<REMOTE> lsp-del lsp-ts-t27-az2-vpc-t27";
   expect(status).toContain(`\n  ${removal}\n`);
-  expect(await page.locator(".next-step code").allTextContents()).toEqual([
+  // Until the controller has deleted the port's learned route, that route has a next step too.
+  expect(await page.locator(".next-step code", { hasText: "lsp-ts-t27" }).allTextContents()).toEqual([
     expect.stringMatching(/^ovn-icctl attach /),
     `${removal}  # in az2`,
   ]);
