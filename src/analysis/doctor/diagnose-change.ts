@@ -3,7 +3,6 @@
 import { listNbWrites, setsOption } from "#analysis/fixes/nb-writes";
 import type { ChangeVerdict, SimulatedChange } from "#analysis/fixes/simulated-change";
 import type { FaultId } from "#core/model/diagnostics/faults";
-import { getFaultId } from "#core/model/diagnostics/faults";
 import { joinKey, memoizeByIdentity } from "#core/model/index";
 import { yieldToIo } from "#core/util/event-loop";
 import { groupByKeys } from "#core/util/group-by";
@@ -11,7 +10,7 @@ import type { Hint, Problem } from "#core/util/problem";
 import { SEVERITIES } from "#core/util/severity";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import { describePathCount } from "../paths/descriptions.ts";
-import { isFaultCause } from "../paths/paths.ts";
+import { listFaultIds } from "../paths/paths.ts";
 import { createTotalLossTest } from "../paths/total-loss.ts";
 import type { NewlyBrokenPaths, PathPrediction } from "../reachability/index.ts";
 import { analyzeReachability } from "../reachability/index.ts";
@@ -233,12 +232,7 @@ function createJudge(
 function assignBrokenPaths(broken: readonly NewlyBrokenPaths[], findings: readonly DoctorFinding[]) {
   const reporters = groupByKeys(findings, ({ faults = [], paths }) => (paths === undefined ? [] : faults));
   return groupByKeys(broken, ({ causes }) =>
-    causes
-      .filter(isFaultCause)
-      .flatMap(
-        (cause) =>
-          [getFaultId(cause), ...(cause.causedBy ?? [])].flatMap((id) => reporters.get(id) ?? [])[0] ?? [],
-      ),
+    causes.flatMap((cause) => listFaultIds(cause).flatMap((id) => reporters.get(id) ?? [])[0] ?? []),
   );
 }
 

@@ -1,6 +1,7 @@
 /** The results of the reachability analysis. */
 
-import type { Fault, FaultKind } from "#core/model/diagnostics/faults";
+import type { Fault, FaultId, FaultKind } from "#core/model/diagnostics/faults";
+import { getFaultId } from "#core/model/diagnostics/faults";
 import { joinKey } from "#core/model/index";
 import { groupByKeys } from "#core/util/group-by";
 import { compareNatural } from "#core/util/natural-order";
@@ -231,6 +232,11 @@ export function isBroken(verdict: PathVerdict | null): boolean {
 /** Checks whether a cause is an obstacle of a trace, and not a reason why no packet was traced. */
 export function isFaultCause(cause: PathCause): cause is PathCause & Fault {
   return cause.cause !== "shared-network" && cause.cause !== "no-path";
+}
+
+/** Lists the fault of a cause, followed by the faults that have led to it. The list is empty if no packet was traced. */
+export function listFaultIds(cause: PathCause): FaultId[] {
+  return isFaultCause(cause) ? [getFaultId(cause), ...(cause.causedBy ?? [])] : [];
 }
 
 /** Returns a key that is equal for the causes that one row produces, even if their texts name different addresses. */

@@ -1,4 +1,3 @@
-import { getFaultId } from "#core/model/diagnostics/faults";
 import { groupByKeys } from "#core/util/group-by";
 import { getOrCreate } from "#core/util/maps";
 import { describeUnreachable } from "#deployment/state/database-dump";
@@ -7,7 +6,7 @@ import { getAssertionKind, getCheck, getFindingState } from "../doctor/index.ts"
 import { listFindingZones } from "../doctor/model/doctor-finding.ts";
 import { describeCause } from "../paths/descriptions.ts";
 import type { PathCause, PathGroup } from "../paths/paths.ts";
-import { isBroken, isFaultCause } from "../paths/paths.ts";
+import { isBroken, listFaultIds } from "../paths/paths.ts";
 import type { DeploymentStatus, Health } from "../status/health.ts";
 import { HEALTH_STATES, listTenantFaults, listUnavailableIc } from "../status/health.ts";
 import { listVerdictSubjects } from "../status/verdict.ts";
@@ -105,7 +104,7 @@ function listPathCauses(
   hasUnreadDatabase: (zone: string | null) => boolean,
 ): TopologyCause[] {
   const describeReporter = (cause: PathCause): CauseOnset & Pick<TopologyCause, "isMuted"> => {
-    const ids = isFaultCause(cause) ? [getFaultId(cause), ...(cause.causedBy ?? [])] : [];
+    const ids = listFaultIds(cause);
     const reporter = [...findings, ...muted].find(({ faults }) => faults?.some((id) => ids.includes(id)));
     return {
       ...describeCauseOnset(reporter?.since),

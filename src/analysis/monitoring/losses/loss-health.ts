@@ -5,9 +5,8 @@ import { findCutOffZones, pathLost, reportLosses } from "#analysis/doctor/checks
 import type { DoctorFinding } from "#analysis/doctor/index";
 import { annotateFinding, toDoctorFinding } from "#analysis/doctor/model/doctor-finding";
 import { muteFix } from "#analysis/fixes/mute";
-import { getCauseKey, isFaultCause } from "#analysis/paths/paths";
+import { getCauseKey, isFaultCause, listFaultIds } from "#analysis/paths/paths";
 import type { FaultId } from "#core/model/diagnostics/faults";
-import { getFaultId } from "#core/model/diagnostics/faults";
 import type { Severity } from "#core/util/severity";
 import type { Steps } from "#core/util/steps";
 import { createNameAnnotator } from "#deployment/names/neutron-names";
@@ -87,7 +86,7 @@ export class LossHealth {
 function isShown(cause: LossCause, reported: ReadonlyMap<FaultId, Severity>): boolean {
   const namesChange = cause.changed !== undefined;
   if (cause.verdict !== "broken" || !isFaultCause(cause)) return true;
-  const [severity] = [getFaultId(cause), ...(cause.causedBy ?? [])].flatMap((id) => reported.get(id) ?? []);
+  const [severity] = listFaultIds(cause).flatMap((id) => reported.get(id) ?? []);
   return severity === "warning" || (severity !== undefined && namesChange);
 }
 

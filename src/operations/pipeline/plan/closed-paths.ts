@@ -7,11 +7,10 @@ import type { Refusal } from "#analysis/doctor/index";
 import { uniqueNameOrUuid } from "#analysis/fixes/fixes";
 import { describeCause, describePathCount, describePathSet } from "#analysis/paths/descriptions";
 import type { PathCause, PathNetwork, PathSet } from "#analysis/paths/paths";
-import { getNetworkKey, isBroken, isFaultCause, listEndZones } from "#analysis/paths/paths";
+import { getNetworkKey, isBroken, listEndZones, listFaultIds } from "#analysis/paths/paths";
 import { countAllPaths, sortPathSets } from "#analysis/paths/summary";
 import type { ClosedPaths, ComparedStates, PathPrediction } from "#analysis/reachability/index";
 import type { FaultId } from "#core/model/diagnostics/faults";
-import { getFaultId } from "#core/model/diagnostics/faults";
 import { groupByKeys, selectDistinct } from "#core/util/group-by";
 import { getOrCreate } from "#core/util/maps";
 import { compareNatural } from "#core/util/natural-order";
@@ -63,8 +62,7 @@ function listUnwantedPaths(
   { states, paths: { closed, changes } }: ComparedPaths,
   refusedFaults: ReadonlySet<FaultId>,
 ): ClosedPaths[] {
-  const isRefused = (cause: PathCause) =>
-    isFaultCause(cause) && [getFaultId(cause), ...(cause.causedBy ?? [])].some((id) => refusedFaults.has(id));
+  const isRefused = (cause: PathCause) => listFaultIds(cause).some((id) => refusedFaults.has(id));
   // A filter that stops the requests of one direction also stops the replies of the other. That direction cannot have an
   // assertion of its own, because its requests still arrive.
   const isolated = changes.filter(({ effect }) => effect === "isolated");

@@ -12,11 +12,11 @@ import { showRowFix, traceFix } from "#analysis/fixes/fixes";
 import { undoFix } from "#analysis/fixes/undo";
 import { describeCause, describeLoss } from "#analysis/paths/descriptions";
 import type { PathGroup, PathSet } from "#analysis/paths/paths";
-import { isFaultCause, isLocalPath, isTraced, listEndZones } from "#analysis/paths/paths";
+import { isLocalPath, isTraced, listEndZones, listFaultIds } from "#analysis/paths/paths";
 import { mayWork } from "#analysis/paths/total-loss";
 import { analyzeReachability } from "#analysis/reachability/index";
 import { omitObservedFaults } from "#analysis/trace/index";
-import { createCutOffId, getFaultId } from "#core/model/diagnostics/faults";
+import { createCutOffId } from "#core/model/diagnostics/faults";
 import type { DecidingRow } from "#core/model/index";
 import { groupByKeys, routerRef } from "#core/model/index";
 import { formatCountedNoun } from "#core/util/counted-noun";
@@ -172,10 +172,7 @@ function toFinding(
     // The routers attribute the loss to their tenants, even if the changed row no longer exists.
     ...sets.flatMap((set) => listPathRouters(deployment, set)).map(({ router }) => routerRef(router)),
   ];
-  const causedBy = [
-    ...cutOff.map(createCutOffId),
-    ...(isFaultCause(cause) ? [getFaultId(cause), ...(cause.causedBy ?? [])] : []),
-  ];
+  const causedBy = [...cutOff.map(createCutOffId), ...listFaultIds(cause)];
   const severity = cutOff.length > 0 ? "error" : SEVERITY_BY_GRADE[grade];
   const outage = cutOff.length > 0 ? `no path of ${cutOff.join(", ")} works; ` : "";
   return {
