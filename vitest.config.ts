@@ -3,9 +3,10 @@ import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { defineConfig } from "vitest/config";
 import type { TestSpecification } from "vitest/node";
-import { BaseSequencer } from "vitest/node";
+import { BaseSequencer, parseCLI } from "vitest/node";
 import { useCompiledModules } from "./scripts/build/test-modules.mjs";
 import { V8_OPTIONS } from "./test/harness/programs/v8-options.ts";
+import { chooseSample } from "./test/samples.ts";
 import { listFilesOutsideTier } from "./test/tiers.ts";
 
 // The custom export condition "source" resolves `ovsdb-client-ts` to its sources.
@@ -52,6 +53,9 @@ process.once("exit", () => rmSync(directory, { recursive: true, force: true }));
 
 // A fixed seed makes runs repeatable. Use `OVSDB_TEST_SEED=$RANDOM` to try other inputs.
 process.env.OVSDB_TEST_SEED ??= "1";
+
+const { filter } = parseCLI(["vitest", ...process.argv.slice(2)]);
+const SAMPLE_VARIABLES = chooseSample(import.meta.dirname, process.env.OVSDB_TEST_SAMPLE, filter);
 
 /** Watch mode and coverage need vitest to load the sources itself. */
 const USES_COMPILED_MODULES =
@@ -144,10 +148,12 @@ export default defineConfig({
     expect: { poll: { timeout: 60_000 } },
     teardownTimeout: 10_000,
     allowOnly: false,
+    env: SAMPLE_VARIABLES,
     setupFiles: [
       "scripts/vitest/seed-property-tests.mjs",
       "scripts/vitest/restore-environment.mjs",
       "scripts/vitest/limit-timeouts.mjs",
+      "scripts/vitest/report-sample.mjs",
     ],
     globalSetup: ["scripts/build/test-modules.mjs"],
     server: { deps: { external: [/\/dist\/test-modules\//] } },

@@ -16,6 +16,10 @@ on:
 permissions:
   contents: read
 
+# Git refuses to read the checkout in a container, where another user owns it.
+env:
+  OVSDB_TEST_SAMPLE: ${{ github.sha }}
+
 jobs:
   fast:
     strategy:

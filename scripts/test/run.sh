@@ -3,7 +3,7 @@
 #
 #   scripts/test/run.sh SUITE [VITEST-ARGUMENT...]
 #
-#   check       the checks (types, lint, import rules, dead code) and the fast tier's unit tests; installs nothing
+#   check       the checks (types, lint, import rules, dead code) and the unit tests; installs nothing
 #   fast        the checks and the fast tier (see test/tiers.ts)
 #   remainder   the tests that the fast tier omits
 #   all         the checks and both tiers
@@ -13,8 +13,9 @@
 #
 # `check` and `fast` need no root. The other suites need root, and install missing Debian packages.
 #
-# A path selects its tests whatever their tier: `npm run test:all -- test/faults`. Join an option to its
-# value with `=`, because a separate value would count as a path: `scripts/test/run.sh remainder --shard=1/4`.
+# A path selects its tests whatever their tier: `npm run test:all -- test/faults`. A named file runs its whole tables.
+# Join an option to its value with `=`, because a separate value would count as a path:
+# `scripts/test/run.sh remainder --shard=1/4`.
 #
 # A failed check does not stop the tests. The output ends with the failures and `N passed, N failed`, where
 # each failed check counts once. Exits 0 only if nothing failed.

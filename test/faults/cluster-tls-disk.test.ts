@@ -11,23 +11,22 @@ import {
   startCluster,
   startStandalone,
 } from "#client/test/fixtures/index";
+import { sampleCases } from "../harness/combinations.ts";
 import { getSchemaPath } from "../harness/faults/controller-under-test.ts";
 import type { FaultDatabaseId } from "../harness/faults/fault-deployment.ts";
 import { FaultTestbed } from "../harness/faults/fault-testbed.ts";
 import { fillDisk } from "../harness/faults/fill-disk.ts";
 import { IS_FULL_RUN, scaleRounds } from "../harness/faults/rounds.ts";
-import { SEED } from "../harness/random.ts";
 import { SLOW_TEST_TIMEOUT_MS, waitUntil } from "../harness/wait.ts";
 
 const DATABASES = ["ic.sb", "ic.nb", "az1.nb", "az1.sb"] as const;
 
 /**
- * Returns the databases to test. A full run tests all databases. Any other run tests one database, which
- * depends on the random seed. Each `kind` of fault is tested on a different database.
+ * Returns the databases to test. A full run tests all databases. A sample has one database, which differs for each
+ * `kind` of fault.
  */
 function selectDatabases(kind: number): FaultDatabaseId[] {
-  const chosen = (SEED + kind) % DATABASES.length;
-  return DATABASES.filter((_, i) => IS_FULL_RUN || i === chosen);
+  return IS_FULL_RUN ? [...DATABASES] : sampleCases(DATABASES, DATABASES.length, kind);
 }
 
 describe.each(selectDatabases(0))("%s as a cluster", (database) => {

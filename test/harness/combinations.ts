@@ -1,3 +1,7 @@
+import { isDeepStrictEqual } from "node:util";
+import { expect } from "vitest";
+import { isNamedFile, selectSample } from "../samples.ts";
+
 /**
  * Whether tests run all of their combinations of cases, releases and rounds. Otherwise, a case whose expected
  * result is the same on all releases runs on only one. `npm run test:long` sets this, and runs each test file that
@@ -5,11 +9,31 @@
  */
 export const RUNS_ALL_COMBINATIONS = process.env.OVSDB_TEST_ALL_COMBINATIONS === "1";
 
+const sampledFiles = new Set<string>();
+
+const getTestFile = () => expect.getState().testPath ?? "";
+
 /**
- * Returns one in `interval` cases, or all of them in `npm run test:long`. Use it for a table that is too slow for
- * CI, above all if another test already runs its cases. `OVSDB_TEST_SEED` selects another sample.
+ * Returns one in `interval` cases, which the commit selects. Returns all cases in `npm run test:long`, and if the
+ * command line names the test file. Use it for a table that is too slow for CI, above all if another test already
+ * runs its cases. No test may depend on which other cases run.
+ *
+ * @param offset gives calls with the same interval different samples
  */
-export function sampleCases<T>(cases: readonly T[], interval = 4): T[] {
-  const seed = Number(process.env.OVSDB_TEST_SEED ?? 1);
-  return cases.filter((_, index) => RUNS_ALL_COMBINATIONS || (index + seed) % interval === 0);
+export function sampleCases<T>(cases: readonly T[], interval = 4, offset = 0): T[] {
+  const filters: string[] = JSON.parse(process.env.OVSDB_TEST_WHOLE_TABLES ?? "[]");
+  if (RUNS_ALL_COMBINATIONS || isNamedFile(getTestFile(), filters)) return [...cases];
+  sampledFiles.add(getTestFile());
+  return selectSample(cases, process.env.OVSDB_TEST_SAMPLE ?? "0", interval, offset);
+}
+
+/** Returns the `required` cases, and a sample of one from the other cases. */
+export function sampleOneMore<T>(cases: readonly T[], required: readonly T[]): T[] {
+  const others = cases.filter((item) => !required.some((known) => isDeepStrictEqual(known, item)));
+  return [...required, ...sampleCases(others, others.length)];
+}
+
+/** Checks whether the current test file runs only a sample of a table. */
+export function runsSample(): boolean {
+  return sampledFiles.has(getTestFile());
 }

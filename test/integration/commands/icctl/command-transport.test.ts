@@ -9,7 +9,7 @@ import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { stringify } from "smol-toml";
 import { expect, onTestFinished, test } from "vitest";
-import { RUNS_ALL_COMBINATIONS } from "#test/harness/combinations";
+import { sampleCases } from "#test/harness/combinations";
 import { createTempDirectory, OVN_ICCTL_COMMAND, runProgram } from "#test/harness/programs/ic-daemon";
 import { waitForProcessExit } from "#test/harness/programs/process";
 import { startSshd } from "#test/harness/programs/sshd";
@@ -96,14 +96,12 @@ test.each(FAILING_COMMANDS)(
       },
     ];
     // The kinds of failure take turns, so that a sample still has every configuration.
-    const turn = FAILING_COMMANDS.findIndex(([name]) => name === kind) % configs.length;
-    const bundles = configs
-      .filter((_, i) => RUNS_ALL_COMBINATIONS || i === turn)
-      .map(async (config) => {
-        const file = join(createTempDirectory(), "bundle");
-        await writeConfig(config).run(`gather ${file} --timeout ${kind === "hangs" ? 10 : 60}`);
-        return gunzipSync(readFileSync(file)).toString();
-      });
+    const turn = FAILING_COMMANDS.findIndex(([name]) => name === kind);
+    const bundles = sampleCases(configs, configs.length, turn).map(async (config) => {
+      const file = join(createTempDirectory(), "bundle");
+      await writeConfig(config).run(`gather ${file} --timeout ${kind === "hangs" ? 10 : 60}`);
+      return gunzipSync(readFileSync(file)).toString();
+    });
     for (const bundle of await Promise.all(bundles)) {
       expect(bundle).toMatch(/command:(ic|zones)\.[^:]+: /);
       expect(bundle).not.toContain(MARKER);

@@ -6,7 +6,7 @@
  */
 import { beforeAll, describe, expect, it } from "vitest";
 import { syncZone } from "#core/sync/pass/sync-zone";
-import { RUNS_ALL_COMBINATIONS } from "#test/harness/combinations";
+import { RUNS_ALL_COMBINATIONS, sampleOneMore } from "#test/harness/combinations";
 import type { PacketHost } from "#test/harness/packets/packet-oracle";
 import { PacketOracle } from "#test/harness/packets/packet-oracle";
 import { runOvnIc } from "#test/harness/programs/ic-daemon";
@@ -33,8 +33,8 @@ const ALL_ROWS: Row[] = CONTROLLERS.flatMap((az1) =>
   CONTROLLERS.flatMap((az2) => METHODS.map((method) => ({ az1, az2, method }))),
 ).filter(({ az1, az2 }) => az1 !== "upstream" || az2 !== "upstream");
 
-/** The rows that run outside `npm run test:long`, on the oldest release. */
-const SAMPLE_ROWS: Row[] = [
+/** The rows that every run has. Together, they have each controller and each method. */
+const REQUIRED_ROWS: Row[] = [
   { az1: "daemon", az2: "upstream", method: "platform" },
   { az1: "cron", az2: "daemon", method: "hand" },
   { az1: "upstream", az2: "cron", method: "attach" },
@@ -198,21 +198,18 @@ describe.each(RELEASES)("new tenants on OVN %s", (release) => {
     return () => oracle.stop();
   }, INSTALL_TIMEOUT_MS);
 
-  it.each(RUNS_ALL_COMBINATIONS ? ALL_ROWS : SAMPLE_ROWS)(
-    "work with $az1, then $az2, by $method",
-    async (row) => {
-      // A reset keeps the records of the previous row's controllers, from which `attach` infers a zone's controller.
-      await oracle.lab.stopControllers();
-      await oracle.lab.run(ZONES.map((zone) => `${zone} clear NB_Global . external_ids`));
-      await oracle.deploy({
-        zones: ZONES,
-        steps: [ROUTERS.flatMap(routerCommands)],
-        hosts: ROUTERS.map(({ vm }) => vm),
-        controller: (zone) => IMPLEMENTATIONS[zone === "az1" ? row.az1 : row.az2],
-      });
-      // A new remote gateway causes a recompute, so the cron jobs must exchange the gateways before the first port.
-      await converge(row);
-      for (const tenant of TENANTS) await checkTenant(row, tenant);
-    },
-  );
+  it.each(sampleOneMore(ALL_ROWS, REQUIRED_ROWS))("work with $az1, then $az2, by $method", async (row) => {
+    // A reset keeps the records of the previous row's controllers, from which `attach` infers a zone's controller.
+    await oracle.lab.stopControllers();
+    await oracle.lab.run(ZONES.map((zone) => `${zone} clear NB_Global . external_ids`));
+    await oracle.deploy({
+      zones: ZONES,
+      steps: [ROUTERS.flatMap(routerCommands)],
+      hosts: ROUTERS.map(({ vm }) => vm),
+      controller: (zone) => IMPLEMENTATIONS[zone === "az1" ? row.az1 : row.az2],
+    });
+    // A new remote gateway causes a recompute, so the cron jobs must exchange the gateways before the first port.
+    await converge(row);
+    for (const tenant of TENANTS) await checkTenant(row, tenant);
+  });
 });

@@ -5,7 +5,7 @@
 import { beforeAll, describe, expect, it } from "vitest";
 import { syncZone } from "#core/sync/pass/sync-zone";
 import { groupByKeys } from "#core/util/group-by";
-import { RUNS_ALL_COMBINATIONS } from "#test/harness/combinations";
+import { sampleOneMore } from "#test/harness/combinations";
 import { backUpDatabase, backUpRemote } from "#test/harness/databases/reset";
 import type { PacketHost } from "#test/harness/packets/packet-oracle";
 import { PacketOracle } from "#test/harness/packets/packet-oracle";
@@ -238,8 +238,8 @@ type Row = readonly [keyof typeof OPERATIONS, Arrangement];
 const ALL_ROWS = (Object.keys(OPERATIONS) as Row[0][]).flatMap((operation) =>
   (Object.keys(ARRANGEMENTS) as Arrangement[]).map((arrangement): Row => [operation, arrangement]),
 );
-/** The rows that run outside `npm run test:long`. */
-const SAMPLE_ROWS: Row[] = [
+/** The rows that every run has. */
+const REQUIRED_ROWS: Row[] = [
   ["a restore of NB from before a reuse of the name", "daemons"],
   ["a deletion that is undone while the controllers are paused", "one cron zone"],
   ["a reuse of the name", "only cron zones"],
@@ -300,7 +300,7 @@ async function checkRow(name: Row[0], arrangement: Arrangement): Promise<void> {
 
 /** The control needs a newer release, whose controller supports two routers of one zone on a switch. */
 const ROWS_BY_RELEASE = groupByKeys(
-  RUNS_ALL_COMBINATIONS ? ALL_ROWS : SAMPLE_ROWS,
+  sampleOneMore(ALL_ROWS, REQUIRED_ROWS),
   ([, arrangement]): OvnRelease[] => [arrangement === "OVN's controllers" ? "sid" : "23.03.1"],
 );
 

@@ -1,0 +1,80 @@
+import { spawnSync } from "node:child_process";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test, vi } from "vitest";
+import { makeTempDirectory } from "#client/test/fixtures/index";
+import { ROOT } from "#test/harness/programs/built-programs";
+import { chooseSample, isNamedFile, selectSample } from "#test/samples";
+
+const FILE = join(ROOT, "test/unit/analysis/doctor/checks.test.ts");
+
+test.each([3, 4, 8, 21])("%i consecutive samples contain each case once", (interval) => {
+  const cases = [...Array(50).keys()];
+  const samples = Array.from({ length: interval }, (_, i) => (0xfffffe00 + i).toString(16));
+  const selected = samples.flatMap((sample) => selectSample(cases, sample, interval, 0));
+  expect(selected.toSorted((a, b) => a - b)).toEqual(cases);
+});
+
+test("the offsets of one sample select different cases", () => {
+  const selected = [0, 1, 2].flatMap((offset) => selectSample(["a", "b", "c"], "7", 3, offset));
+  expect(selected.toSorted()).toEqual(["a", "b", "c"]);
+});
+
+test.each([
+  [FILE, true],
+  ["test/unit/analysis/doctor/checks.test.ts", true],
+  ["./test/unit/analysis/doctor/checks.test.ts:155", true],
+  ["doctor/Checks", true],
+  ["test/unit/analysis/doctor", false],
+  ["./test/unit/", false],
+  ["test", false],
+  ["test/unit/analysis/doctor/causes.test.ts", false],
+])("the filter %s names the file: %s", (filter, expected) => {
+  expect(isNamedFile(FILE, [filter])).toBe(expected);
+});
+
+test("a tree without Git has a constant sample", () => {
+  expect(chooseSample(makeTempDirectory(), undefined, []).OVSDB_TEST_SAMPLE).toBe("0");
+});
+
+test("the commit selects the sample", ({ onTestFinished }) => {
+  // `npm test` does not need Git, so a script takes its place.
+  const directory = makeTempDirectory();
+  writeFileSync(join(directory, "git"), `#!/bin/sh\n[ "$*" = "rev-parse HEAD" ] && echo 0123abcd4567\n`, {
+    mode: 0o755,
+  });
+  vi.stubEnv("PATH", directory);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  expect(chooseSample(directory, undefined, []).OVSDB_TEST_SAMPLE).toBe("0123abcd");
+});
+
+test("a requested sample replaces the commit, and also applies to a named file", () => {
+  expect(chooseSample(ROOT, "3", [FILE])).toEqual({ OVSDB_TEST_SAMPLE: "3", OVSDB_TEST_WHOLE_TABLES: "[]" });
+  expect(JSON.parse(chooseSample(ROOT, undefined, [FILE]).OVSDB_TEST_WHOLE_TABLES)).toEqual([FILE]);
+  expect(() => chooseSample(ROOT, "main", [])).toThrow(RangeError);
+});
+
+test("a named file runs its whole table, and only a failure in a sample names the sample", () => {
+  const directory = makeTempDirectory();
+  const table = `
+    import { sampleCases } from "${ROOT}/test/harness/combinations.ts";
+    test.each(sampleCases([0, 1, 2, 3]))("case %i", (n) => { throw new Error(\`failure \${n}\`); });`;
+  for (const name of ["named", "sampled"]) writeFileSync(join(directory, `${name}.test.mjs`), table);
+  const env = {
+    OVSDB_TEST_ALL_COMBINATIONS: "0",
+    OVSDB_TEST_SAMPLE: "a1",
+    OVSDB_TEST_WHOLE_TABLES: '["named.test.mjs"]',
+  };
+  const setupFiles = [join(ROOT, "scripts/vitest/report-sample.mjs")];
+  const config = { test: { globals: true, isolate: false, maxWorkers: 1, env, setupFiles } };
+  writeFileSync(join(directory, "vitest.config.mjs"), `export default ${JSON.stringify(config)};`);
+  const { stdout } = spawnSync(
+    process.execPath,
+    [join(ROOT, "node_modules/vitest/vitest.mjs"), "run", "-r", directory, "--reporter=tap-flat"],
+    { encoding: "utf8" },
+  );
+  expect(Array.from(stdout.matchAll(/message: "(.*)"/g), ([, message]) => message).toSorted()).toEqual([
+    "[OVSDB_TEST_SAMPLE=a1] failure 3",
+    ...[0, 1, 2, 3].map((n) => `failure ${n}`),
+  ]);
+});
