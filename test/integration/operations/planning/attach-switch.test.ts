@@ -8,9 +8,14 @@ import { detachRouter } from "#operations/attach/detach-router";
 import type { AttachRouterSpec, RouterLink } from "#operations/attach/router-spec";
 import { simulateEdit } from "#operations/pipeline/simulate/simulate-edit";
 import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
+import type { PlannedDeployment } from "#test/harness/deployment/planned-deployment";
+import {
+  addRouter,
+  addTransitSwitch,
+  deleteRouter,
+  usePlannedDeployments,
+} from "#test/harness/deployment/planned-deployment";
 import { addChassis, assignGroup } from "#test/unit/deployment/gateway-mutations";
-import type { PlannedDeployment } from "./planned-deployment.ts";
-import { addRouter, addTransitSwitch, deleteRouter, usePlannedDeployments } from "./planned-deployment.ts";
 
 const createBareDeployment = usePlannedDeployments();
 

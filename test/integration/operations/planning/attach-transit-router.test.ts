@@ -6,9 +6,9 @@ import type { AttachRouterSpec, RouterLink } from "#operations/attach/router-spe
 import { exportManifest } from "#operations/manifest/index";
 import { planChange } from "#operations/pipeline/index";
 import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
+import type { PlannedDeployment } from "#test/harness/deployment/planned-deployment";
+import { addRouter, deleteRouter, usePlannedDeployments } from "#test/harness/deployment/planned-deployment";
 import { addChassis } from "#test/unit/deployment/gateway-mutations";
-import type { PlannedDeployment } from "./planned-deployment.ts";
-import { addRouter, deleteRouter, usePlannedDeployments } from "./planned-deployment.ts";
 
 const createBareDeployment = usePlannedDeployments();
 

@@ -4,8 +4,8 @@ import type { ChangeRequest } from "#operations/pipeline/index";
 import { ChangeSession } from "#operations/pipeline/index";
 import { readChangeScope } from "#operations/pipeline/plan/change-scope";
 import { ComponentProbe } from "#operations/pipeline/plan/probe-components";
+import { addTransitSwitch, usePlannedDeployments } from "#test/harness/deployment/planned-deployment";
 import { fixtureUuid } from "#test/harness/memory/memory-zone";
-import { addTransitSwitch, usePlannedDeployments } from "./planned-deployment.ts";
 
 const createDeployment = usePlannedDeployments();
 

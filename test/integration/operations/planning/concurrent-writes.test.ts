@@ -13,8 +13,8 @@ import type { Manifest } from "#operations/manifest/manifest";
 import { adoptKeys, adoptRow, toAnyTransaction } from "#operations/manifest/ownership";
 import type { ChangeResult } from "#operations/pipeline/index";
 import { moveZoneReservations } from "#operations/zone/zone-edits";
+import { addRouter, usePlannedDeployments } from "#test/harness/deployment/planned-deployment";
 import { fixtureUuid } from "#test/harness/memory/memory-zone";
-import { addRouter, usePlannedDeployments } from "./planned-deployment.ts";
 
 const createDeployment = usePlannedDeployments();
 

@@ -7,7 +7,11 @@ import { applyManifest } from "#operations/manifest/index";
 import type { AttachmentManifest } from "#operations/manifest/manifest";
 import type { ChangeOptions, ChangeResult, ChangeSession } from "#operations/pipeline/index";
 import { renameZone } from "#operations/zone/lifecycle";
-import { addRouter, addTransitSwitch, usePlannedDeployments } from "./planned-deployment.ts";
+import {
+  addRouter,
+  addTransitSwitch,
+  usePlannedDeployments,
+} from "#test/harness/deployment/planned-deployment";
 
 const createBareDeployment = usePlannedDeployments({ hasRbac: true });
 

@@ -6,6 +6,7 @@ import type { ChangeOptions, ChangeResult } from "#operations/pipeline/index";
 import { ChangeSession } from "#operations/pipeline/index";
 import { STOPPED } from "#test/harness/analysis/deployment-fixture";
 import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
+import { MISSING_SERVER, usePlannedDeployments } from "#test/harness/deployment/planned-deployment";
 import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
 import {
   addBfdPeer,
@@ -18,7 +19,6 @@ import {
 import type { LivenessScript } from "#test/unit/operations/liveness-results";
 import { buildLiveness, withGateway } from "#test/unit/operations/liveness-results";
 import { formatProblems } from "#test/unit/operations/pipeline/fixture-states";
-import { MISSING_SERVER, usePlannedDeployments } from "./planned-deployment.ts";
 
 const createDeployment = usePlannedDeployments();
 

@@ -7,6 +7,7 @@ import type { Manifest } from "#operations/manifest/index";
 import { applyManifest, exportManifest } from "#operations/manifest/index";
 import type { AttachmentManifest, ZoneManifest } from "#operations/manifest/manifest";
 import { forgetRoutes, setRouterPort, setSwitchPort } from "#test/harness/analysis/fixture-mutations";
+import { addRouter, deleteRouter, usePlannedDeployments } from "#test/harness/deployment/planned-deployment";
 import {
   addNetworks,
   asserting,
@@ -30,7 +31,6 @@ import {
   VIOLATED,
   withPort,
 } from "#test/unit/operations/planning/drift-fixtures";
-import { addRouter, deleteRouter, usePlannedDeployments } from "./planned-deployment.ts";
 
 const createDeployment = usePlannedDeployments();
 

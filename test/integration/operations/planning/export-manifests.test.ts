@@ -6,7 +6,7 @@ import { exportManifests } from "#operations/manifest/export-manifests";
 import type { Manifest } from "#operations/manifest/index";
 import { applyManifest, exportManifest } from "#operations/manifest/index";
 import { toAnyTransaction } from "#operations/manifest/ownership";
-import { addRouter, usePlannedDeployments } from "./planned-deployment.ts";
+import { addRouter, usePlannedDeployments } from "#test/harness/deployment/planned-deployment";
 
 const createBareDeployment = usePlannedDeployments();
 

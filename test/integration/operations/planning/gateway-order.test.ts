@@ -6,7 +6,7 @@ import type { Manifest } from "#operations/manifest/index";
 import { applyManifest } from "#operations/manifest/index";
 import type { AttachmentManifest } from "#operations/manifest/manifest";
 import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
-import { addRouter, usePlannedDeployments } from "./planned-deployment.ts";
+import { addRouter, usePlannedDeployments } from "#test/harness/deployment/planned-deployment";
 
 const createBareDeployment = usePlannedDeployments();
 

@@ -3,7 +3,7 @@ import type { DomainSelector } from "#deployment/state/deployment-scope";
 import type { ApplyManifestOptions } from "#operations/manifest/apply-manifest";
 import type { Manifest } from "#operations/manifest/index";
 import { applyManifest, exportManifest } from "#operations/manifest/index";
-import { addRouter, usePlannedDeployments } from "./planned-deployment.ts";
+import { addRouter, usePlannedDeployments } from "#test/harness/deployment/planned-deployment";
 
 const createBareDeployment = usePlannedDeployments();
 

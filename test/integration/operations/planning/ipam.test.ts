@@ -8,7 +8,7 @@ import {
   reserveAddresses,
 } from "#operations/ipam/reservations";
 import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
-import { addTransitSwitch, usePlannedDeployments } from "./planned-deployment.ts";
+import { addTransitSwitch, usePlannedDeployments } from "#test/harness/deployment/planned-deployment";
 
 const createDeployment = usePlannedDeployments();
 

@@ -7,9 +7,13 @@ import { detachRouter } from "#operations/attach/detach-router";
 import type { AttachRouterSpec } from "#operations/attach/router-spec";
 import type { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
+import type { PlannedDeployment } from "#test/harness/deployment/planned-deployment";
+import {
+  addRouter,
+  addTransitSwitch,
+  usePlannedDeployments,
+} from "#test/harness/deployment/planned-deployment";
 import { addNetwork } from "#test/unit/analysis/doctor/tenant-fixture";
-import type { PlannedDeployment } from "./planned-deployment.ts";
-import { addRouter, addTransitSwitch, usePlannedDeployments } from "./planned-deployment.ts";
 
 const createDeployment = usePlannedDeployments();
 

@@ -6,8 +6,8 @@ import type { Manifest, ZoneManifest } from "#operations/manifest/index";
 import { applyManifest, exportManifest } from "#operations/manifest/index";
 import type { AttachmentManifest } from "#operations/manifest/manifest";
 import { listAllOwners } from "#operations/manifest/tenant-rows";
-import type { PlannedDeployment } from "./planned-deployment.ts";
-import { addRouter, usePlannedDeployments } from "./planned-deployment.ts";
+import type { PlannedDeployment } from "#test/harness/deployment/planned-deployment";
+import { addRouter, usePlannedDeployments } from "#test/harness/deployment/planned-deployment";
 
 const createBareDeployment = usePlannedDeployments();
 

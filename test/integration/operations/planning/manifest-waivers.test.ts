@@ -10,10 +10,10 @@ import type { AttachmentManifest } from "#operations/manifest/manifest";
 import type { EditPlan } from "#operations/pipeline/index";
 import { ChangeError } from "#operations/pipeline/index";
 import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
+import type { PlannedDeployment } from "#test/harness/deployment/planned-deployment";
+import { usePlannedDeployments } from "#test/harness/deployment/planned-deployment";
 import { addNetwork } from "#test/unit/analysis/doctor/tenant-fixture";
 import { addChassis } from "#test/unit/deployment/gateway-mutations";
-import type { PlannedDeployment } from "./planned-deployment.ts";
-import { usePlannedDeployments } from "./planned-deployment.ts";
 
 const createDeployment = usePlannedDeployments();
 

@@ -8,9 +8,14 @@ import { applyManifest, exportManifest } from "#operations/manifest/index";
 import type { AttachmentManifest, ChassisPriorities } from "#operations/manifest/manifest";
 import { setZoneDrained } from "#operations/pipeline/simulate/zone-drain";
 import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
+import type { PlannedDeployment } from "#test/harness/deployment/planned-deployment";
+import {
+  addRouter,
+  addTransitSwitch,
+  deleteRouter,
+  usePlannedDeployments,
+} from "#test/harness/deployment/planned-deployment";
 import { addChassis, assignGroup } from "#test/unit/deployment/gateway-mutations";
-import type { PlannedDeployment } from "./planned-deployment.ts";
-import { addRouter, addTransitSwitch, deleteRouter, usePlannedDeployments } from "./planned-deployment.ts";
 
 const createBareDeployment = usePlannedDeployments();
 

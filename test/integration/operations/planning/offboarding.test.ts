@@ -2,8 +2,8 @@
 import { expect, test } from "vitest";
 import { evaluateAssertions } from "#analysis/reachability/index";
 import type { Manifest } from "#operations/manifest/index";
+import { usePlannedDeployments } from "#test/harness/deployment/planned-deployment";
 import { apply, attach, DELETE, onboard, RED } from "#test/unit/operations/planning/offboarding-fixtures";
-import { usePlannedDeployments } from "./planned-deployment.ts";
 
 const createDeployment = usePlannedDeployments();
 

@@ -22,10 +22,15 @@ import {
   setZoneOptions,
 } from "#test/harness/analysis/fixture-mutations";
 import { RUNS_ALL_COMBINATIONS } from "#test/harness/combinations";
+import {
+  addRouter,
+  addTransitSwitch,
+  openOffline,
+  usePlannedDeployments,
+} from "#test/harness/deployment/planned-deployment";
 import { createRandom, pickRandom, SEED } from "#test/harness/random";
 import { SLOW_TEST_TIMEOUT_MS } from "#test/harness/wait";
 import { addChassis } from "#test/unit/deployment/gateway-mutations";
-import { addRouter, addTransitSwitch, openOffline, usePlannedDeployments } from "./planned-deployment.ts";
 
 const createDeployment = usePlannedDeployments();
 

@@ -9,7 +9,7 @@ import { applyManifest, exportManifest } from "#operations/manifest/index";
 import type { AttachmentManifest } from "#operations/manifest/manifest";
 import type { EditPlan } from "#operations/pipeline/index";
 import { applyChange } from "#operations/pipeline/index";
-import { addRouter, usePlannedDeployments } from "./planned-deployment.ts";
+import { addRouter, usePlannedDeployments } from "#test/harness/deployment/planned-deployment";
 
 const createBareDeployment = usePlannedDeployments();
 

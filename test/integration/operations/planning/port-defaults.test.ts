@@ -7,8 +7,13 @@ import type { AttachmentManifest } from "#operations/manifest/manifest";
 import type { ChangeOptions, ChangeResult, ChangeSession } from "#operations/pipeline/index";
 import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import { setRouterPort } from "#test/harness/analysis/fixture-mutations";
-import type { PlannedDeployment } from "./planned-deployment.ts";
-import { addRouter, addTransitSwitch, openOffline, usePlannedDeployments } from "./planned-deployment.ts";
+import type { PlannedDeployment } from "#test/harness/deployment/planned-deployment";
+import {
+  addRouter,
+  addTransitSwitch,
+  openOffline,
+  usePlannedDeployments,
+} from "#test/harness/deployment/planned-deployment";
 
 const createBareDeployment = usePlannedDeployments();
 

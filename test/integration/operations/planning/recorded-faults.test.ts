@@ -10,10 +10,10 @@ import { drainGateway } from "#operations/gateway/drain";
 import type { ChangeResult } from "#operations/pipeline/index";
 import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import { combine } from "#test/harness/analysis/fixture-mutations";
+import { usePlannedDeployments } from "#test/harness/deployment/planned-deployment";
 import { down, NOW, record, up } from "#test/unit/analysis/doctor/cases/tunnels";
 import { addTenant, buildTenantFixture } from "#test/unit/analysis/doctor/tenant-fixture";
 import { addBfdPeer } from "#test/unit/deployment/gateway-mutations";
-import { usePlannedDeployments } from "./planned-deployment.ts";
 
 const createDeployment = usePlannedDeployments();
 const DRY_RUN = { dryRun: true, force: true };

@@ -2,9 +2,13 @@
 import { expect, test } from "vitest";
 import { findRecordedSwitchUuid } from "#core/model/index";
 import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
+import {
+  addRouter,
+  addTransitSwitch,
+  usePlannedDeployments,
+} from "#test/harness/deployment/planned-deployment";
 import { outdateRecord, withdrawPort } from "#test/unit/analysis/doctor/cases/ports";
 import { attach, COMMANDS, reserve } from "#test/unit/operations/planning/recreated-switch-fixtures";
-import { addRouter, addTransitSwitch, usePlannedDeployments } from "./planned-deployment.ts";
 
 const createDeployment = usePlannedDeployments();
 

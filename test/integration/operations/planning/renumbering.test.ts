@@ -5,6 +5,7 @@ import type { ApplyManifestOptions } from "#operations/manifest/apply-manifest";
 import type { Manifest } from "#operations/manifest/index";
 import { applyManifest } from "#operations/manifest/index";
 import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
+import { usePlannedDeployments } from "#test/harness/deployment/planned-deployment";
 import {
   AZ2_PORT,
   apply,
@@ -16,7 +17,6 @@ import {
   setNetworks,
   setSwitch,
 } from "#test/unit/operations/planning/renumbering-fixtures";
-import { usePlannedDeployments } from "./planned-deployment.ts";
 
 const createBareDeployment = usePlannedDeployments();
 

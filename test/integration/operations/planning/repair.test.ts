@@ -6,7 +6,7 @@ import type { ChangeOptions } from "#operations/pipeline/index";
 import type { RepairSpec } from "#operations/repair/apply-fixes";
 import { applyFixes } from "#operations/repair/apply-fixes";
 import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
-import { usePlannedDeployments } from "./planned-deployment.ts";
+import { usePlannedDeployments } from "#test/harness/deployment/planned-deployment";
 
 const createDeployment = usePlannedDeployments();
 

@@ -8,7 +8,7 @@ import type { ChangeResult, ChangeSession } from "#operations/pipeline/index";
 import { SimulatedDeployment } from "#operations/pipeline/index";
 import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import { runOvn } from "#test/harness/analysis/fixture-mutations";
-import { addRouter, usePlannedDeployments } from "./planned-deployment.ts";
+import { addRouter, usePlannedDeployments } from "#test/harness/deployment/planned-deployment";
 
 const createDeployment = usePlannedDeployments();
 

@@ -3,7 +3,7 @@ import type { RestoreSpec } from "#operations/snapshot/restore-snapshot";
 import { prepareRestore, restoreSnapshot } from "#operations/snapshot/restore-snapshot";
 import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
-import { addTransitSwitch, usePlannedDeployments } from "./planned-deployment.ts";
+import { addTransitSwitch, usePlannedDeployments } from "#test/harness/deployment/planned-deployment";
 
 const createDeployment = usePlannedDeployments();
 

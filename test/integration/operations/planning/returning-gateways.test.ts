@@ -8,8 +8,8 @@ import { applyManifest } from "#operations/manifest/index";
 import type { AttachmentManifest } from "#operations/manifest/manifest";
 import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import { setRouterPort } from "#test/harness/analysis/fixture-mutations";
+import { addRouter, usePlannedDeployments } from "#test/harness/deployment/planned-deployment";
 import { addChassis, assign, assignGroup } from "#test/unit/deployment/gateway-mutations";
-import { addRouter, usePlannedDeployments } from "./planned-deployment.ts";
 
 const createBareDeployment = usePlannedDeployments();
 

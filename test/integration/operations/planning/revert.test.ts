@@ -11,11 +11,15 @@ import type { Manifest } from "#operations/manifest/index";
 import { applyManifest, listDesiredAttachments } from "#operations/manifest/index";
 import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import { RUNS_ALL_COMBINATIONS } from "#test/harness/combinations";
+import type { PlannedDeployment } from "#test/harness/deployment/planned-deployment";
+import {
+  addRouter,
+  addTransitSwitch,
+  usePlannedDeployments,
+} from "#test/harness/deployment/planned-deployment";
 import { createRandom, SEED } from "#test/harness/random";
 import { SLOW_TEST_TIMEOUT_MS } from "#test/harness/wait";
 import { addChassis, assign } from "#test/unit/deployment/gateway-mutations";
-import type { PlannedDeployment } from "./planned-deployment.ts";
-import { addRouter, addTransitSwitch, usePlannedDeployments } from "./planned-deployment.ts";
 import { generateManifestPair } from "./random-manifests.ts";
 
 const createDeployment = usePlannedDeployments();

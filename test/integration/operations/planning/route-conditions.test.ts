@@ -2,9 +2,9 @@ import { expect, test } from "vitest";
 import { AGGREGATE_KEY } from "#core/schema/keys/index";
 import { routeOfferedCondition, routePresentCondition } from "#operations/wait/wait-conditions";
 import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
+import { addRouter, usePlannedDeployments } from "#test/harness/deployment/planned-deployment";
 import { createExpiringLimits } from "#test/harness/expiring-waits";
 import { buildState } from "#test/unit/operations/pipeline/fixture-states";
-import { addRouter, usePlannedDeployments } from "./planned-deployment.ts";
 
 const createDeployment = usePlannedDeployments();
 

@@ -4,10 +4,14 @@ import { ProblemError } from "#core/util/problem";
 import { openSession } from "#operations/index";
 import { ChangeSession } from "#operations/pipeline/index";
 import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
+import {
+  addRouter,
+  MISSING_SERVER,
+  usePlannedDeployments,
+} from "#test/harness/deployment/planned-deployment";
 import { createExpiringLimits } from "#test/harness/expiring-waits";
 import { fixtureUuid } from "#test/harness/memory/memory-zone";
 import { WAIT_TIMEOUT_MS } from "#test/harness/wait";
-import { addRouter, MISSING_SERVER, usePlannedDeployments } from "./planned-deployment.ts";
 
 const createDeployment = usePlannedDeployments();
 

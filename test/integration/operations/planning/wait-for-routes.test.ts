@@ -2,8 +2,8 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import type { RouteWaitOptions } from "#operations/attach/wait-for-routes";
 import { waitForRoutes } from "#operations/attach/wait-for-routes";
 import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
-import type { PlannedDeployment } from "./planned-deployment.ts";
-import { usePlannedDeployments } from "./planned-deployment.ts";
+import type { PlannedDeployment } from "#test/harness/deployment/planned-deployment";
+import { usePlannedDeployments } from "#test/harness/deployment/planned-deployment";
 
 const createDeployment = usePlannedDeployments();
 

@@ -7,7 +7,7 @@ import type { Problem } from "#core/util/problem";
 import { createControllerCheck } from "#operations/zone/controller-check";
 import { adoptZone, decommissionZone, drainZone, renameZone, undrainZone } from "#operations/zone/lifecycle";
 import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
-import { addRouter, usePlannedDeployments } from "./planned-deployment.ts";
+import { addRouter, usePlannedDeployments } from "#test/harness/deployment/planned-deployment";
 
 const createDeployment = usePlannedDeployments();
 

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { attachRouter } from "#operations/attach/attach-router";
 import type { Manifest } from "#operations/manifest/index";
 import { applyManifest } from "#operations/manifest/index";
-import { addRouter, createMemoryDeployment } from "#test/integration/operations/planning/planned-deployment";
+import { addRouter, createMemoryDeployment } from "#test/harness/deployment/planned-deployment";
 import { addChassis } from "#test/unit/deployment/gateway-mutations";
 
 test("a router that no zone has is unknown", async () => {

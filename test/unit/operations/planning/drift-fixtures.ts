@@ -9,11 +9,8 @@ import { applyManifest } from "#operations/manifest/index";
 import type { AttachmentManifest } from "#operations/manifest/manifest";
 import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import { combine, setSwitchPort } from "#test/harness/analysis/fixture-mutations";
-import type {
-  DeploymentFactory,
-  PlannedDeployment,
-} from "#test/integration/operations/planning/planned-deployment";
-import { addRouter } from "#test/integration/operations/planning/planned-deployment";
+import type { DeploymentFactory, PlannedDeployment } from "#test/harness/deployment/planned-deployment";
+import { addRouter } from "#test/harness/deployment/planned-deployment";
 import { addChassis } from "#test/unit/deployment/gateway-mutations";
 
 export const ownedBy = (name: string) => ({ external_ids: { "ovn-ic-apply": name } });

@@ -21,7 +21,7 @@ import {
   createMemoryDeployment,
   deleteRouter,
   usePlannedDeployments,
-} from "#test/integration/operations/planning/planned-deployment";
+} from "#test/harness/deployment/planned-deployment";
 import { addTransitRouterPort } from "#test/unit/deployment/gateway-mutations";
 import {
   AWKWARD_NAME,

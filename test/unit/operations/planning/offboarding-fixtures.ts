@@ -1,11 +1,8 @@
 import type { ApplyManifestOptions } from "#operations/manifest/apply-manifest";
 import type { Manifest } from "#operations/manifest/index";
 import { applyManifest } from "#operations/manifest/index";
-import type {
-  DeploymentFactory,
-  PlannedDeployment,
-} from "#test/integration/operations/planning/planned-deployment";
-import { addRouter } from "#test/integration/operations/planning/planned-deployment";
+import type { DeploymentFactory, PlannedDeployment } from "#test/harness/deployment/planned-deployment";
+import { addRouter } from "#test/harness/deployment/planned-deployment";
 
 export const attach = (router: string, transit: string) => ({
   routers: { [router]: { transit_switches: { [transit]: null } } },

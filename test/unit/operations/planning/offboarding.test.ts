@@ -1,10 +1,7 @@
 import { expect, test } from "vitest";
 import type { Manifest } from "#operations/manifest/index";
 import { RUNS_ALL_COMBINATIONS } from "#test/harness/combinations";
-import {
-  createMemoryDeployment,
-  usePlannedDeployments,
-} from "#test/integration/operations/planning/planned-deployment";
+import { createMemoryDeployment, usePlannedDeployments } from "#test/harness/deployment/planned-deployment";
 import { apply, attach, DELETE, onboard, RED } from "./offboarding-fixtures.ts";
 
 const createDeployment = RUNS_ALL_COMBINATIONS ? usePlannedDeployments() : createMemoryDeployment;

@@ -9,12 +9,12 @@ import { openSession } from "#operations/pipeline/session/open-session";
 import { disableRbac } from "#operations/rbac/disable";
 import { prepareRestore, restoreSnapshot } from "#operations/snapshot/restore-snapshot";
 import { setNb } from "#test/harness/analysis/fixture-mutations";
-import type { PlannedDeployment } from "#test/integration/operations/planning/planned-deployment";
+import type { PlannedDeployment } from "#test/harness/deployment/planned-deployment";
 import {
   addRouter,
   createMemoryDeployment,
   MISSING_SERVER,
-} from "#test/integration/operations/planning/planned-deployment";
+} from "#test/harness/deployment/planned-deployment";
 import { addChassis } from "#test/unit/deployment/gateway-mutations";
 
 test("a session on a snapshot reads and plans, but refuses whatever needs a server", async () => {

@@ -3,7 +3,7 @@ import { attachRouter } from "#operations/attach/attach-router";
 import type { Manifest } from "#operations/manifest/index";
 import { applyManifest } from "#operations/manifest/index";
 import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
-import type { PlannedDeployment } from "#test/integration/operations/planning/planned-deployment";
+import type { PlannedDeployment } from "#test/harness/deployment/planned-deployment";
 
 export const attach = (deployment: PlannedDeployment, zone: string, router: string, transit = "ts1") =>
   deployment.run((session, options) => attachRouter(session, { zone, router, transit }, options));

@@ -11,7 +11,7 @@ import {
   addTransitSwitch,
   createMemoryDeployment,
   usePlannedDeployments,
-} from "#test/integration/operations/planning/planned-deployment";
+} from "#test/harness/deployment/planned-deployment";
 import { missDeletion, outdateRecord, withdrawPort } from "#test/unit/analysis/doctor/cases/ports";
 import { apply, attach, COMMANDS, reserve } from "./recreated-switch-fixtures.ts";
 

@@ -4,7 +4,7 @@ import { applyManifest } from "#operations/manifest/index";
 import type { AttachmentManifest } from "#operations/manifest/manifest";
 import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import { setRouterPort } from "#test/harness/analysis/fixture-mutations";
-import type { PlannedDeployment } from "#test/integration/operations/planning/planned-deployment";
+import type { PlannedDeployment } from "#test/harness/deployment/planned-deployment";
 
 export const [OLD, NEW] = ["169.254.100.0/24", "100.64.0.0/24"];
 

@@ -20,7 +20,7 @@ import {
   addRouter,
   createMemoryDeployment,
   usePlannedDeployments,
-} from "#test/integration/operations/planning/planned-deployment";
+} from "#test/harness/deployment/planned-deployment";
 import { withdrawPort } from "#test/unit/analysis/doctor/cases/ports";
 import {
   AZ2_PORT,

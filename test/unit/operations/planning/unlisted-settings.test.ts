@@ -4,8 +4,8 @@ import type { Manifest } from "#operations/manifest/index";
 import { applyManifest } from "#operations/manifest/index";
 import type { AttachmentManifest } from "#operations/manifest/manifest";
 import { addIc } from "#test/harness/analysis/fixture-mutations";
-import type { PlannedDeployment } from "#test/integration/operations/planning/planned-deployment";
-import { addRouter, createMemoryDeployment } from "#test/integration/operations/planning/planned-deployment";
+import type { PlannedDeployment } from "#test/harness/deployment/planned-deployment";
+import { addRouter, createMemoryDeployment } from "#test/harness/deployment/planned-deployment";
 import { addChassis, assign, assignGroup } from "#test/unit/deployment/gateway-mutations";
 
 const apply = (deployment: PlannedDeployment, content: Partial<Manifest>) =>
