@@ -9,22 +9,26 @@ import { startStandalone } from "ovsdb-client-ts/testing";
 import { afterAll, beforeAll, onTestFinished } from "vitest";
 import type { DatabaseName } from "#core/model/index";
 import { listReservations, SCHEMAS } from "#core/model/index";
+import { assessCronJob } from "#core/model/liveness/cron-job";
 import { extendSchema, reduceSchema, ZONE_ROLE } from "#core/model/rbac/index";
 import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import type { Problem } from "#core/util/problem";
+import type { ZoneLiveness } from "#deployment/liveness/liveness";
+import { createUnknownZoneLiveness } from "#deployment/liveness/liveness";
 import { readDumps } from "#deployment/reader/index";
 import type { DumpResult } from "#deployment/state/database-dump";
 import { isDatabaseDump } from "#deployment/state/database-dump";
 import type { AnyRowSource, DeploymentDumps, DeploymentState } from "#deployment/state/deployment-state";
-import { getTable } from "#deployment/state/deployment-state";
+import { getTable, isPeer } from "#deployment/state/deployment-state";
 import { readSnapshot, writeSnapshot } from "#deployment/state/snapshot";
 import { exportManifest } from "#operations/manifest/index";
 import type { ChangeOptions, ChangeResult, ChangeSession, EditPlan } from "#operations/pipeline/index";
 import { SimulatedDeployment } from "#operations/pipeline/index";
 import { openSession } from "#operations/pipeline/session/open-session";
 import { RBAC_TABLES } from "#operations/snapshot/server-access";
-import { DUMP_TIME } from "#test/harness/analysis/deployment-fixture";
+import { STOPPED } from "#test/harness/analysis/deployment-fixture";
 import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
+import { RUNS_ALL_COMBINATIONS } from "#test/harness/combinations";
 import { insert, namedUuid, transact } from "#test/harness/databases/transact";
 import { encodeColumns, encodeTables } from "#test/harness/deployment/dumps";
 import { waitUntil } from "#test/harness/wait";
@@ -37,7 +41,7 @@ const LABELS = ["ic.nb", "ic.sb", "az1.nb", "az1.sb", "az2.nb", "az2.sb"];
 /** An endpoint at which no server listens. */
 export const MISSING_SERVER = { remotes: "unix:/nonexistent/db.sock", tls: {} };
 
-/** The problems that every plan on servers has, because neither a controller nor ovn-northd is connected to them. */
+/** The problems that every plan has, because neither a controller nor ovn-northd is running. */
 const STOPPED_COMPONENT =
   /^(the controller|ovn-northd|ovn-controller on gateway \S+) .*; the (change|gateway) /;
 
@@ -118,10 +122,43 @@ async function openOnServers(
   });
 }
 
+/**
+ * Opens a session on the rows of a deployment. Its liveness is the result of a probe on the bare servers: the processes
+ * of a zone with a readable SB are stopped, and those of the other zones are unknown.
+ */
+function openInMemory({ state, dumps }: PlannedDeployment): Promise<ChangeSession> {
+  const zones = [...state.zones.values()].flatMap((zone): ZoneLiveness[] => {
+    const index = dumps.zones.findIndex(({ name }) => name === zone.name);
+    const place = { zone: zone.name, configIndex: index < 0 ? null : index };
+    const unknown = createUnknownZoneLiveness(place, "its SB cannot be read", "make the SB readable");
+    const sb = dumps.zones[index]?.sb;
+    if (isPeer(zone) || sb === undefined || !isDatabaseDump(sb)) return [unknown];
+    // Without a record, the session reads the state of a cron job from NB.
+    const [global] = zone.rows.nb.table("NB_Global");
+    if (assessCronJob(global, Date.now()) !== null) return [];
+    return [{ ...unknown, controller: STOPPED, northd: STOPPED }];
+  });
+  return openSession({ dumps: { ...dumps, liveness: dumps.liveness && { ...dumps.liveness, zones } } });
+}
+
 type SessionOpener = (deployment: PlannedDeployment) => Promise<ChangeSession>;
 
 /** Creates a deployment from the changed fixture, and runs its controllers. */
 export type DeploymentFactory = (...mutations: FixtureMutation[]) => Promise<PlannedDeployment>;
+
+/** Runs `create` once for each list of identical arguments, and returns a new copy of its result from each call. */
+export function cacheDeployments<A extends unknown[]>(
+  create: (...args: A) => Promise<PlannedDeployment>,
+): (...args: A) => Promise<PlannedDeployment> {
+  const cache = new Map<A, PlannedDeployment>();
+  return async (...args) => {
+    for (const [key, deployment] of cache)
+      if (key.length === args.length && key.every((value, i) => value === args[i])) return deployment.copy();
+    const deployment = await create(...args);
+    cache.set(args, deployment);
+    return deployment.copy();
+  };
+}
 
 function createFactory(open: SessionOpener): DeploymentFactory {
   return async (...mutations) => {
@@ -132,7 +169,7 @@ function createFactory(open: SessionOpener): DeploymentFactory {
 }
 
 /** Creates a deployment whose sessions need no servers. They allow only reads and dry runs. */
-export const createMemoryDeployment = createFactory((deployment) => openSession({ dumps: deployment.dumps }));
+export const createMemoryDeployment = createFactory(openInMemory);
 
 /**
  * Starts the servers of a test file, and returns the function that creates a deployment on them.
@@ -153,6 +190,14 @@ export function usePlannedDeployments({ hasRbac = false } = {}): DeploymentFacto
     await Promise.all(servers.map(({ server }) => server.stop()));
   });
   return createFactory((deployment) => openOnServers(servers, deployment));
+}
+
+/**
+ * Returns the function that creates a deployment for the test of a rule. The deployment is in memory, except in
+ * `npm run test:long`, which repeats on servers each test file that calls this function.
+ */
+export function useRuleDeployments(): DeploymentFactory {
+  return RUNS_ALL_COMBINATIONS ? usePlannedDeployments() : createMemoryDeployment;
 }
 
 /** Formats problems as `ZONE: TEXT`. */
@@ -186,6 +231,12 @@ export class PlannedDeployment {
     this.state = state;
   }
 
+  /** Returns an independent deployment with the same rows. An edit replaces `state`, so the two can share it. */
+  copy(): PlannedDeployment {
+    const { configuredZones, unreachable } = this;
+    return Object.assign(new PlannedDeployment(this.#open, this.state), { configuredZones, unreachable });
+  }
+
   /** The current rows, as a snapshot of the configured zones would have them. */
   get dumps(): DeploymentDumps {
     const { dumps, rows } = this.state;
@@ -199,7 +250,7 @@ export class PlannedDeployment {
         };
       return {
         ...dump,
-        timestamp: DUMP_TIME,
+        timestamp: new Date().toISOString(),
         tables: encodeTables(source.serverSchema, (name) => getTable(source, name)),
       };
     };
