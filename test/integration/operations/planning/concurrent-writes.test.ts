@@ -12,9 +12,11 @@ import { applyManifest, planIcApply } from "#operations/manifest/index";
 import type { Manifest } from "#operations/manifest/manifest";
 import { adoptKeys, adoptRow, toAnyTransaction } from "#operations/manifest/ownership";
 import type { ChangeResult } from "#operations/pipeline/index";
+import { simulateEdit } from "#operations/pipeline/simulate/simulate-edit";
 import { moveZoneReservations } from "#operations/zone/zone-edits";
 import { addRouter, usePlannedDeployments } from "#test/harness/deployment/planned-deployment";
 import { fixtureUuid } from "#test/harness/memory/memory-zone";
+import { addSecondPort } from "#test/unit/operations/planning/attach-fixtures";
 
 const createDeployment = usePlannedDeployments();
 
@@ -120,4 +122,41 @@ test("a new connection is retried after a concurrent change of the ports at eith
   };
   for (const [name, [first, second]] of Object.entries(races))
     expect(await race<"nb">(() => replica.transaction(), first, second), name).toBe("tryAgain");
+});
+
+test("a reservation conflicts with a concurrent one, and its rollback releases only the new address", async () => {
+  const deployment = await createDeployment(addSecondPort);
+  const session = await deployment.openSession();
+  const spec = { router: "lr1", transit: "ts1", routerPort: "second", addresses: ["169.254.100.8/24"] };
+  const { plan } = await attachRouter(session, spec, DRY_RUN);
+  const edit = plan.steps[0]?.edit as DatabaseEdit<"icNb">;
+  const [ts] = session.icNb.table("Transit_Switch").index(["name"]).find("ts1");
+  const key = formatReservationKey("169.254.100.8/24");
+  const reserveFor = async (owner: string) => {
+    const txn = session.icNb.replica.transaction();
+    txn.setKey("Transit_Switch", ts?._uuid ?? expect.unreachable(), "external_ids", key, owner);
+    await txn.commit();
+    await session.refresh();
+  };
+  await reserveFor("vpc7");
+  await expect(simulateEdit(edit, session.icNb)).rejects.toThrow(
+    "169.254.100.8/24 was just allocated to vpc7",
+  );
+  await reserveFor("az1/lr1");
+  const { changes } = await simulateEdit(
+    { ...edit, fill: edit.rollback ?? expect.unreachable() },
+    session.icNb,
+  );
+  expect(changes.map((change) => change.new?.["external_ids"])).toEqual([ts?.external_ids]);
+});
+
+test("a reservation of a manifest conflicts with a concurrent one", async () => {
+  const session = await (await createDeployment(addRouter("az1", "red"))).openSession();
+  const zones = { az1: { routers: { red: { transit_switches: { ts1: null } } } } };
+  const { plan } = await applyManifest(session, { version: 1, zones }, DRY_RUN);
+  const { fill } = (plan.steps[0]?.edit ?? expect.unreachable()) as DatabaseEdit<"icNb">;
+  const txn = session.icNb.replica.transaction();
+  for (const { _uuid } of [...txn.rows("Transit_Switch")])
+    txn.setKey("Transit_Switch", _uuid, "external_ids", formatReservationKey("169.254.100.3/24"), "vpc7");
+  expect(() => fill(txn)).toThrow("169.254.100.3/24 was just allocated to vpc7");
 });

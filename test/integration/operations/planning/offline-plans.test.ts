@@ -31,6 +31,7 @@ import {
 import { createRandom, pickRandom, SEED } from "#test/harness/random";
 import { SLOW_TEST_TIMEOUT_MS } from "#test/harness/wait";
 import { addChassis } from "#test/unit/deployment/gateway-mutations";
+import { addDetachedRouter } from "#test/unit/operations/planning/attach-fixtures";
 
 const createDeployment = usePlannedDeployments();
 
@@ -143,4 +144,32 @@ test("a snapshot records its time, and gives a plan the same digest as the serve
   const { plan } = await detachRouter(session, link, { dryRun: true, force: true });
   expect(plan.storedState).toEqual({ kind: "snapshot", time: expect.stringMatching(/Z$/) });
   expect((await detachRouter(live, link, { dryRun: true, force: true })).plan.digest).toBe(plan.digest);
+});
+
+const RED_ON_TS2: Manifest = {
+  version: 1,
+  name: "red",
+  zones: { az1: { routers: { red: { transit_switches: { ts2: {} } } } } },
+};
+
+test.each<[string, Operation]>([
+  [
+    "attach",
+    (session, options) => attachRouter(session, { zone: "az1", router: "red", transit: "ts2" }, options),
+  ],
+  ["apply", (session, options) => applyManifest(session, [RED_ON_TS2], options)],
+])("%s avoids the networks of other zones and switches, also on a snapshot", async (_, operation) => {
+  const deployment = await createDeployment(
+    addRouter("az1", "red"),
+    addTransitSwitch("ts2"),
+    addDetachedRouter("169.254.102.9/23"),
+    addTransitSwitch("ts3", { other_config: { subnet: "169.254.101.128/25" } }),
+    addTransitSwitch("ts4", { external_ids: { "ovn-ic-address:169.254.104.7/24": "az3/lr3" } }),
+  );
+  const { session } = await openOffline(await deployment.openSession());
+  const offline = await operation(session, { dryRun: true, force: true });
+  expect((await deployment.run(operation)).plan.digest).toBe(offline.plan.digest);
+  expect(deployment.getView("az1").nbIndexes.routerPortByName.get("lrp-red-ts2")?.networks).toEqual([
+    "169.254.105.1/24",
+  ]);
 });

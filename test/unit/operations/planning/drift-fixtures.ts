@@ -1,4 +1,4 @@
-/** The manifests and the helpers that the tests in memory share with those on servers. */
+/** The manifests and the helpers of the tests of drift. */
 
 import { expect } from "vitest";
 import type { DatabaseEdit } from "#core/model/tables/database-edit";
@@ -9,9 +9,7 @@ import { applyManifest } from "#operations/manifest/index";
 import type { AttachmentManifest } from "#operations/manifest/manifest";
 import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import { combine, setSwitchPort } from "#test/harness/analysis/fixture-mutations";
-import type { DeploymentFactory, PlannedDeployment } from "#test/harness/deployment/planned-deployment";
-import { addRouter } from "#test/harness/deployment/planned-deployment";
-import { addChassis } from "#test/unit/deployment/gateway-mutations";
+import type { PlannedDeployment } from "#test/harness/deployment/planned-deployment";
 
 export const ownedBy = (name: string) => ({ external_ids: { "ovn-ic-apply": name } });
 export const ownSwitch =
@@ -115,14 +113,3 @@ export const editAz1 = (fill: DatabaseEdit<"nb">["fill"]): DatabaseEdit<"nb"> =>
 export const prune = (deployment: PlannedDeployment, manifest: Manifest | Manifest[]) =>
   deployment.run((session, options) => applyManifest(session, manifest, { ...options, ...PRUNE }));
 export const MISSING = [{ kind: "missing-router", manifest: "new", zone: "az1", router: "red" }];
-
-/** Applies `NEW_TENANT`, and then removes one of the two gateways of its port. */
-export async function createTenant(
-  createDeployment: DeploymentFactory,
-  port: AttachmentManifest | null = null,
-) {
-  const deployment = await createDeployment(addRouter("az1", "red"), addChassis(AWKWARD_NAME, "registered"));
-  expect(await listDrift(deployment, NEW_TENANT(port))).toEqual([]);
-  await deployment.edit(removeGateways(AWKWARD_NAME));
-  return deployment;
-}

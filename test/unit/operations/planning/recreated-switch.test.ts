@@ -1,21 +1,46 @@
 // Tests the changes of ts1 after az1 has missed the deletion of an earlier switch with that name.
 import { expect, test } from "vitest";
+import { findRecordedSwitchUuid, formatReservationKey } from "#core/model/index";
+import { attachRouter } from "#operations/attach/attach-router";
 import { detachRouter } from "#operations/attach/detach-router";
 import type { Manifest } from "#operations/manifest/index";
 import { applyManifest } from "#operations/manifest/index";
 import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import { setRouterPort } from "#test/harness/analysis/fixture-mutations";
-import { RUNS_ALL_COMBINATIONS } from "#test/harness/combinations";
+import type { PlannedDeployment } from "#test/harness/deployment/planned-deployment";
 import {
   addRouter,
   addTransitSwitch,
-  createMemoryDeployment,
-  usePlannedDeployments,
+  cacheDeployments,
+  useRuleDeployments,
 } from "#test/harness/deployment/planned-deployment";
 import { missDeletion, outdateRecord, withdrawPort } from "#test/unit/analysis/doctor/cases/ports";
-import { apply, attach, COMMANDS, reserve } from "./recreated-switch-fixtures.ts";
 
-const createDeployment = RUNS_ALL_COMBINATIONS ? usePlannedDeployments() : createMemoryDeployment;
+const createDeployment = cacheDeployments(useRuleDeployments());
+
+const attach = (deployment: PlannedDeployment, zone: string, router: string, transit = "ts1") =>
+  deployment.run((session, options) => attachRouter(session, { zone, router, transit }, options));
+
+function apply(deployment: PlannedDeployment, zone: string, router: string, transit = "ts1") {
+  const manifest: Manifest = {
+    version: 1,
+    name: "red",
+    zones: { [zone]: { routers: { [router]: { transit_switches: { [transit]: null } } } } },
+  };
+  return deployment.run((session, options) => applyManifest(session, [manifest], options));
+}
+
+const COMMANDS = [
+  ["attach", attach],
+  ["apply", apply],
+] as const;
+
+const reserve =
+  (address: string, owner: string): FixtureMutation =>
+  (fixture) =>
+    fixture.set("ic.nb", "Transit_Switch", "ts1", {
+      external_ids: { [formatReservationKey(address)]: owner },
+    });
 
 test.each(COMMANDS)("%s refuses to join a switch that has a leftover port in any zone", async (_, join) => {
   for (const zone of ["az1", "az2"] as const) {
@@ -125,4 +150,55 @@ test("detach deletes a withdrawn port, and keeps the new tenant's reservation of
   });
   expect(deployment.listNames("az1", "Logical_Switch_Port")).not.toContain("ts1-az1");
   expect(deployment.getReservations("ts1")).toEqual({ "169.254.100.1/24": "az2/red" });
+});
+
+test.each(COMMANDS)("%s requests no key on an outdated copy, and keeps its record", async (_, join) => {
+  const read = async (...mutations: FixtureMutation[]) => {
+    const deployment = await createDeployment(addRouter("az1", "red"), ...mutations);
+    const getRecord = () => findRecordedSwitchUuid(deployment.getView("az1"), "ts1");
+    const record = getRecord();
+    const { errors, plan } = await join(deployment, "az1", "red");
+    expect(errors).toEqual([]);
+    expect(getRecord()).toBe(record);
+    return plan.steps.some(({ rows }) => JSON.stringify(rows).includes("requested-tnl-key"));
+  };
+  expect([await read(), await read(outdateRecord)]).toEqual([true, false]);
+});
+
+test.each(COMMANDS)("%s does not allocate the address of a withdrawn port", async (_, join) => {
+  const deployment = await createDeployment(withdrawPort, addRouter("az2", "red"));
+  await join(deployment, "az2", "red");
+  expect(deployment.getReservations("ts1")).toEqual({ "169.254.100.3/24": "az2/red" });
+});
+
+test.each(COMMANDS)(
+  "%s reserves the address of a withdrawn port, unless the new tenant has it",
+  async (_, join) => {
+    const free = await createDeployment(withdrawPort);
+    await join(free, "az1", "lr1");
+    expect(free.getReservations("ts1")).toEqual({ "169.254.100.1/24": "az1/lr1" });
+    const taken = await createDeployment(withdrawPort, reserve("169.254.100.1/24", "az2/red"));
+    expect((await join(taken, "az1", "lr1")).plan.errors).toContainEqual(
+      expect.objectContaining({ code: "IC0308" }),
+    );
+  },
+);
+
+test.each(COMMANDS)("%s refuses to keep a withdrawn port that would join two tenants", async (_, join) => {
+  const deployment = await createDeployment(
+    withdrawPort,
+    addTransitSwitch("ts2"),
+    addRouter("az1", "new"),
+    addRouter("az2", "old"),
+  );
+  for (const [zone, router, transit] of [
+    ["az1", "new", "ts1"],
+    ["az2", "old", "ts2"],
+    ["az1", "lr1", "ts2"],
+  ] as const)
+    expect((await attach(deployment, zone, router, transit)).errors, router).toEqual([]);
+  await expect(join(deployment, "az1", "lr1")).rejects.toMatchObject({
+    code: "refused",
+    result: { plan: { domainJoins: [{ kind: "private-switches" }] } },
+  });
 });

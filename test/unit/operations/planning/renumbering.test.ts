@@ -1,8 +1,10 @@
 import { expect, test } from "vitest";
 import { formatReservationKey } from "#core/model/index";
+import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import { attachRouter } from "#operations/attach/attach-router";
 import type { ApplyManifestOptions } from "#operations/manifest/apply-manifest";
 import type { Manifest } from "#operations/manifest/index";
+import { applyManifest } from "#operations/manifest/index";
 import type { AttachmentManifest } from "#operations/manifest/manifest";
 import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import {
@@ -15,31 +17,55 @@ import {
   route,
   setRouterPort,
 } from "#test/harness/analysis/fixture-mutations";
-import { RUNS_ALL_COMBINATIONS } from "#test/harness/combinations";
-import {
-  addRouter,
-  createMemoryDeployment,
-  usePlannedDeployments,
-} from "#test/harness/deployment/planned-deployment";
+import type { PlannedDeployment } from "#test/harness/deployment/planned-deployment";
+import { addRouter, cacheDeployments, useRuleDeployments } from "#test/harness/deployment/planned-deployment";
 import { withdrawPort } from "#test/unit/analysis/doctor/cases/ports";
-import {
-  AZ2_PORT,
-  apply,
-  describeSwitch,
-  listNetworks,
-  NEW,
-  OLD,
-  selectStranded,
-  setNetworks,
-  setSwitch,
-} from "./renumbering-fixtures.ts";
 
-const createBareDeployment = RUNS_ALL_COMBINATIONS ? usePlannedDeployments() : createMemoryDeployment;
+const createBareDeployment = useRuleDeployments();
+
+const [OLD, NEW] = ["169.254.100.0/24", "100.64.0.0/24"];
+
+/** Builds a manifest for ts1. `ports` has the port of lrN in azN, or null to omit it. */
+function describeSwitch(
+  subnet: string | null,
+  ports: (AttachmentManifest | null)[] = [{}, {}],
+  name = "red",
+): Manifest {
+  const zones = ports.flatMap((port, i) =>
+    port === null
+      ? []
+      : [[`az${i + 1}`, { routers: { [`lr${i + 1}`]: { transit_switches: { ts1: port } } } }]],
+  );
+  const switches = subnet && { transit_switches: { ts1: { shared: true, other_config: { subnet } } } };
+  return { version: 1, name, ...switches, zones: Object.fromEntries(zones) };
+}
+
+const apply = (
+  deployment: PlannedDeployment,
+  manifest: Manifest | Manifest[],
+  more: ApplyManifestOptions = {},
+) => deployment.run((session, options) => applyManifest(session, manifest, { ...options, ...more }));
+
+const setSwitch =
+  (columns: Record<string, unknown>): FixtureMutation =>
+  (fixture) =>
+    fixture.set("ic.nb", "Transit_Switch", "ts1", columns);
+const setNetworks = (n: 1 | 2, ...networks: string[]) => setRouterPort(n, `lr${n}-ts1`, { networks });
+
+const listNetworks = (deployment: PlannedDeployment) =>
+  [1, 2].map((n) =>
+    deployment.getView(`az${n}`).nbIndexes.routerPortByName.get(`lr${n}-ts1`)?.networks.join(" "),
+  );
+const selectStranded = (errors: string[]) => errors.filter((text) => text.includes("outside the subnets"));
+
+const AZ2_PORT = /^az2: port lr2-ts1 .* 169\.254\.100\.2,/;
+
 const reserve = (address: string, owner: string) =>
   setSwitch({ external_ids: { [formatReservationKey(address)]: owner } });
 
-const createDeployment = (...mutations: FixtureMutation[]) =>
-  createBareDeployment(setSwitch({ other_config: { subnet: OLD } }), ...mutations);
+const createDeployment = cacheDeployments((...mutations: FixtureMutation[]) =>
+  createBareDeployment(setSwitch({ other_config: { subnet: OLD } }), ...mutations),
+);
 
 const ADDRESS = "169.254.100.9/24";
 const listInterruptions = (warnings: string[]) =>
@@ -260,4 +286,65 @@ test("a port that the same change prunes does not stay behind", async () => {
 test("a withdrawn port does not stay behind", async () => {
   const { errors } = await apply(await createDeployment(withdrawPort), describeSwitch(NEW, [null, {}]));
   expect(selectStranded(errors)).toEqual([]);
+});
+
+test.each([1, 2])(
+  "a run that was interrupted after %i steps is completed with the same addresses",
+  async (count) => {
+    const deployment = await createDeployment(setNetworks(1, "169.254.100.200/24"));
+    const manifest = describeSwitch("100.64.0.0/25");
+    const session = await deployment.openSession();
+    const { plan } = await applyManifest(session, manifest, { dryRun: true, force: true });
+    await session.close();
+    await deployment.edit(...plan.steps.slice(0, count).map(({ edit }): DatabaseEdit => edit));
+    expect(await apply(deployment, manifest)).toMatchObject({
+      targets: ["az1.nb", "az2.nb"].slice(count - 1),
+      errors: [],
+    });
+    expect(listNetworks(deployment)).toEqual(["100.64.0.1/25", "100.64.0.2/25"]);
+    expect(Object.keys(deployment.getReservations("ts1"))).toEqual(["100.64.0.1/25", "100.64.0.2/25"]);
+  },
+);
+
+test("the port of another manifest moves only if both manifests are applied together", async () => {
+  const deployment = await createDeployment();
+  const blue = describeSwitch(null, [null, {}], "blue");
+  await apply(deployment, [describeSwitch(OLD, [{}]), blue], { adopt: true });
+  const { state } = deployment;
+  expect(selectStranded((await apply(deployment, describeSwitch(NEW, [{}]))).errors)).toEqual([
+    expect.stringMatching(AZ2_PORT),
+  ]);
+  expect((await apply(deployment, blue)).targets).toEqual([]);
+  deployment.state = state;
+  expect((await apply(deployment, [describeSwitch(NEW, [{}]), blue])).errors).toEqual([]);
+  expect(listNetworks(deployment)).toEqual(["100.64.0.1/24", "100.64.0.2/24"]);
+});
+
+test("a port that IC-NB declares is refused, unless the same change moves or prunes it", async () => {
+  const deployment = await createDeployment();
+  const declare = (subnet: string, address: string): Manifest => {
+    const ports = { vm: { chassis: "gw2", addresses: [`0a:00:00:00:00:09 ${address}`] } };
+    return { ...describeSwitch(subnet), transit_switches: { ts1: { other_config: { subnet }, ports } } };
+  };
+  await apply(deployment, declare(OLD, "169.254.100.9"), { adopt: true });
+  const { state } = deployment;
+  const listStranded = async (manifest: Manifest, options?: ApplyManifestOptions) => {
+    deployment.state = state;
+    return selectStranded((await apply(deployment, manifest, options)).errors);
+  };
+  expect(await listStranded(declare(NEW, "169.254.100.9"))).toEqual([
+    expect.stringMatching(/port vm .* 169\.254\.100\.9,/),
+  ]);
+  expect(await listStranded(declare(NEW, "100.64.0.9"))).toEqual([]);
+  expect(await listStranded(describeSwitch(NEW), { prune: true })).toEqual([]);
+});
+
+test("a peer's port is refused, and the last zone to follow a forced change is accepted", async () => {
+  const deployment = await createDeployment();
+  deployment.configuredZones = ["az1"];
+  const { errors } = await apply(deployment, describeSwitch(NEW), { zones: ["az1"] });
+  expect(selectStranded(errors)).toEqual([expect.stringMatching(/^az2: port ts1-az2 /)]);
+  deployment.configuredZones = ["az2"];
+  expect((await apply(deployment, describeSwitch(NEW), { zones: ["az2"] })).errors).toEqual([]);
+  expect(listNetworks(deployment)).toEqual(["100.64.0.1/24", "100.64.0.2/24"]);
 });

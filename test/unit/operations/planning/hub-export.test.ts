@@ -3,9 +3,9 @@ import type { DomainSelector } from "#deployment/state/deployment-scope";
 import type { ApplyManifestOptions } from "#operations/manifest/apply-manifest";
 import type { Manifest } from "#operations/manifest/index";
 import { applyManifest, exportManifest } from "#operations/manifest/index";
-import { addRouter, usePlannedDeployments } from "#test/harness/deployment/planned-deployment";
+import { addRouter, useRuleDeployments } from "#test/harness/deployment/planned-deployment";
 
-const createBareDeployment = usePlannedDeployments();
+const createBareDeployment = useRuleDeployments();
 
 const attach = (router: string, ...switches: string[]) => ({
   routers: { [router]: { transit_switches: Object.fromEntries(switches.map((name) => [name, null])) } },

@@ -6,22 +6,24 @@ import { getErrorHints } from "#core/util/problem";
 import { attachRouter } from "#operations/attach/attach-router";
 import { detachRouter } from "#operations/attach/detach-router";
 import type { AttachRouterSpec, RouterLink } from "#operations/attach/router-spec";
-import { simulateEdit } from "#operations/pipeline/simulate/simulate-edit";
 import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import type { PlannedDeployment } from "#test/harness/deployment/planned-deployment";
 import {
   addRouter,
   addTransitSwitch,
+  cacheDeployments,
   deleteRouter,
-  usePlannedDeployments,
+  useRuleDeployments,
 } from "#test/harness/deployment/planned-deployment";
 import { addChassis, assignGroup } from "#test/unit/deployment/gateway-mutations";
+import { addSecondPort } from "./attach-fixtures.ts";
 
-const createBareDeployment = usePlannedDeployments();
+const createBareDeployment = useRuleDeployments();
 
 /** Adds the unattached router red to az1, and the empty transit switch ts2. */
-const createDeployment = (...mutations: FixtureMutation[]) =>
-  createBareDeployment(addRouter("az1", "red"), addTransitSwitch("ts2"), ...mutations);
+const createDeployment = cacheDeployments((...mutations: FixtureMutation[]) =>
+  createBareDeployment(addRouter("az1", "red"), addTransitSwitch("ts2"), ...mutations),
+);
 
 const RED = { router: "red", transit: "ts2" };
 const RED_PORT = {
@@ -36,29 +38,6 @@ const attach = (deployment: PlannedDeployment, spec: Partial<AttachRouterSpec> =
   deployment.run((session, options) => attachRouter(session, { ...RED, ...spec }, options));
 const detach = (deployment: PlannedDeployment, link: Partial<RouterLink> = {}) =>
   deployment.run((session, options) => detachRouter(session, { ...RED, ...link }, options));
-
-/** Connects lr1 to ts1 a second time. Both of its addresses are reserved. */
-const addSecondPort: FixtureMutation = (fixture) =>
-  fixture
-    .add("az1.nb", "Logical_Router_Port", {
-      name: "second",
-      mac: "0a:00:00:00:00:09",
-      networks: ["169.254.100.9/24"],
-    })
-    .add("az1.nb", "Logical_Switch_Port", {
-      name: "ts1-second",
-      type: "router",
-      addresses: ["router"],
-      options: { "router-port": "second" },
-    })
-    .set("az1.nb", "Logical_Router", "lr1", { ports: ["lr1-ts1", "lr1-ls1", "second"] })
-    .set("az1.nb", "Logical_Switch", "ts1", { ports: ["ts1-az1", "ts1-az2", "ts1-second"] })
-    .set("ic.nb", "Transit_Switch", "ts1", {
-      external_ids: {
-        [formatReservationKey("169.254.100.1/24")]: "az1/lr1",
-        [formatReservationKey("169.254.100.9/24")]: "az1/lr1",
-      },
-    });
 
 const DELETE_TS2: DatabaseEdit<"icNb"> = {
   database: "icNb",
@@ -166,32 +145,6 @@ test("attach keeps the router's own reservation of an address that another port 
   );
   await attach(deployment, { transit: "ts1" });
   expect(deployment.getReservations("ts1")).toEqual({ "169.254.100.2/24": "az1/red" });
-});
-
-test("a reservation conflicts with a concurrent one, and its rollback releases only the new address", async () => {
-  const deployment = await createDeployment(addSecondPort);
-  const session = await deployment.openSession();
-  const spec = { router: "lr1", transit: "ts1", routerPort: "second", addresses: ["169.254.100.8/24"] };
-  const { plan } = await attachRouter(session, spec, { dryRun: true, force: true });
-  const edit = plan.steps[0]?.edit as DatabaseEdit<"icNb">;
-  const [ts] = session.icNb.table("Transit_Switch").index(["name"]).find("ts1");
-  const key = formatReservationKey("169.254.100.8/24");
-  const reserveFor = async (owner: string) => {
-    const txn = session.icNb.replica.transaction();
-    txn.setKey("Transit_Switch", ts?._uuid ?? expect.unreachable(), "external_ids", key, owner);
-    await txn.commit();
-    await session.refresh();
-  };
-  await reserveFor("vpc7");
-  await expect(simulateEdit(edit, session.icNb)).rejects.toThrow(
-    "169.254.100.8/24 was just allocated to vpc7",
-  );
-  await reserveFor("az1/lr1");
-  const { changes } = await simulateEdit(
-    { ...edit, fill: edit.rollback ?? expect.unreachable() },
-    session.icNb,
-  );
-  expect(changes.map((change) => change.new?.["external_ids"])).toEqual([ts?.external_ids]);
 });
 
 const unsetRouteOptions: FixtureMutation = (fixture) =>

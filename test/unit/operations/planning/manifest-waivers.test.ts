@@ -11,15 +11,15 @@ import type { EditPlan } from "#operations/pipeline/index";
 import { ChangeError } from "#operations/pipeline/index";
 import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import type { PlannedDeployment } from "#test/harness/deployment/planned-deployment";
-import { usePlannedDeployments } from "#test/harness/deployment/planned-deployment";
+import { useRuleDeployments } from "#test/harness/deployment/planned-deployment";
 import { addNetwork } from "#test/unit/analysis/doctor/tenant-fixture";
 import { addChassis } from "#test/unit/deployment/gateway-mutations";
 
-const createDeployment = usePlannedDeployments();
+const createDeployment = useRuleDeployments();
 
 const NAMES = ["red", "blue", "green"];
 const JOIN = "join-domains:ts-blue/ts-red";
-/** No process is connected to the servers. */
+/** No process of the deployment is running. */
 const STOPPED = "IC0215:az1";
 
 const addRouters: FixtureMutation = (fixture) => {

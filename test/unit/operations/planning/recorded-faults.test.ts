@@ -10,12 +10,12 @@ import { drainGateway } from "#operations/gateway/drain";
 import type { ChangeResult } from "#operations/pipeline/index";
 import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import { combine } from "#test/harness/analysis/fixture-mutations";
-import { usePlannedDeployments } from "#test/harness/deployment/planned-deployment";
+import { cacheDeployments, useRuleDeployments } from "#test/harness/deployment/planned-deployment";
 import { down, NOW, record, up } from "#test/unit/analysis/doctor/cases/tunnels";
 import { addTenant, buildTenantFixture } from "#test/unit/analysis/doctor/tenant-fixture";
 import { addBfdPeer } from "#test/unit/deployment/gateway-mutations";
 
-const createDeployment = usePlannedDeployments();
+const createDeployment = cacheDeployments(useRuleDeployments());
 const DRY_RUN = { dryRun: true, force: true };
 
 /** The tunnel to gw2 that each gateway of az1 records, or `cut-off` if the gateway reaches no hypervisor. */

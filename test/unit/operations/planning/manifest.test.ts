@@ -12,21 +12,23 @@ import type { PlannedDeployment } from "#test/harness/deployment/planned-deploym
 import {
   addRouter,
   addTransitSwitch,
+  cacheDeployments,
   deleteRouter,
-  usePlannedDeployments,
+  useRuleDeployments,
 } from "#test/harness/deployment/planned-deployment";
 import { addChassis, assignGroup } from "#test/unit/deployment/gateway-mutations";
 
-const createBareDeployment = usePlannedDeployments();
+const createBareDeployment = useRuleDeployments();
 
 /** Adds the unattached routers red and blue to az1, and red to az2. */
-const createDeployment = (...mutations: FixtureMutation[]) =>
+const createDeployment = cacheDeployments((...mutations: FixtureMutation[]) =>
   createBareDeployment(
     addRouter("az1", "red"),
     addRouter("az1", "blue"),
     addRouter("az2", "red"),
     ...mutations,
-  );
+  ),
+);
 
 type Sections = Omit<Manifest, "version">;
 
@@ -523,17 +525,6 @@ test("an unreachable zone is a warning if the manifest omits it, and otherwise a
     message: expect.stringMatching(/^red\/zones\/az2: /),
     hints: expect.arrayContaining([{ parts: [expect.any(String), { option: "zones", values: ["az1"] }] }]),
   });
-});
-
-test("a reservation of a manifest conflicts with a concurrent one", async () => {
-  const session = await (await createDeployment()).openSession();
-  const manifest = { version: 1, zones: { az1: attach("red", "ts1") } } as const;
-  const { plan } = await applyManifest(session, manifest, { dryRun: true, force: true });
-  const { fill } = (plan.steps[0]?.edit ?? expect.unreachable()) as DatabaseEdit<"icNb">;
-  const txn = session.icNb.replica.transaction();
-  for (const { _uuid } of [...txn.rows("Transit_Switch")])
-    txn.setKey("Transit_Switch", _uuid, "external_ids", formatReservationKey("169.254.100.3/24"), "vpc7");
-  expect(() => fill(txn)).toThrow("169.254.100.3/24 was just allocated to vpc7");
 });
 
 /** Sets the options of a new port, and returns the codes of the refusals that concern their values. */

@@ -8,10 +8,10 @@ import { applyManifest } from "#operations/manifest/index";
 import type { AttachmentManifest } from "#operations/manifest/manifest";
 import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import { setRouterPort } from "#test/harness/analysis/fixture-mutations";
-import { addRouter, usePlannedDeployments } from "#test/harness/deployment/planned-deployment";
+import { addRouter, cacheDeployments, useRuleDeployments } from "#test/harness/deployment/planned-deployment";
 import { addChassis, assign, assignGroup } from "#test/unit/deployment/gateway-mutations";
 
-const createBareDeployment = usePlannedDeployments();
+const createBareDeployment = useRuleDeployments();
 
 const RECORD = "ovn-ic-apply:gateway_chassis";
 const EARLIER = { gw1: 9, gw3: 8 };
@@ -40,15 +40,18 @@ const demote = (name: string): DatabaseEdit<"sb"> => ({
   },
 });
 
-/** Creates a deployment in which lr1's port has the gateways `EARLIER`, and no owner. */
-async function createDeployment(...mutations: FixtureMutation[]) {
-  const chassis = ["gw3", "gw4"].map((name) => addChassis(name, "registered"));
-  const deployment = await createBareDeployment(
-    ...chassis,
+const createWithGateways = cacheDeployments((...mutations: FixtureMutation[]) =>
+  createBareDeployment(
+    ...["gw3", "gw4"].map((name) => addChassis(name, "registered")),
     assign("gw1", "gw3"),
     addRouter("az1", "red"),
     ...mutations,
-  );
+  ),
+);
+
+/** Creates a deployment in which lr1's port has the gateways `EARLIER`, and no owner. */
+async function createDeployment(...mutations: FixtureMutation[]) {
+  const deployment = await createWithGateways(...mutations);
   const getPort = (name = "lr1-ts1") => deployment.getView("az1").nbIndexes.routerPortByName.get(name);
   return {
     deployment,

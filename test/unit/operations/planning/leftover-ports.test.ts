@@ -11,11 +11,12 @@ import type { PlannedDeployment } from "#test/harness/deployment/planned-deploym
 import {
   addRouter,
   addTransitSwitch,
-  usePlannedDeployments,
+  cacheDeployments,
+  useRuleDeployments,
 } from "#test/harness/deployment/planned-deployment";
 import { addNetwork } from "#test/unit/analysis/doctor/tenant-fixture";
 
-const createDeployment = usePlannedDeployments();
+const createDeployment = useRuleDeployments();
 
 type Zone = 1 | 2;
 const OLD_SWITCH = "11111111-1111-4111-8111-111111111111";
@@ -34,6 +35,8 @@ const withdraw = (n: Zone) => (fixture: DeploymentFixture) =>
     external_ids: { "interconn-withdrawn": OLD_SWITCH },
   });
 
+const [LOSE_1, LOSE_2, WITHDRAW_1, WITHDRAW_2] = [lose(1), lose(2), withdraw(1), withdraw(2)];
+
 function addEnds(fixture: DeploymentFixture): void {
   for (const n of [1, 2] as const) {
     addNetwork(fixture, n, `lr${n}`, 1);
@@ -49,7 +52,7 @@ const attach = (deployment: PlannedDeployment, spec: AttachRouterSpec) =>
 
 const getLink = (n: Zone) => ({ zone: `az${n}`, router: `lr${n}`, transit: "ts1", routerPort: `lr${n}-ts1` });
 
-async function createRecreated(...mutations: FixtureMutation[]): Promise<PlannedDeployment> {
+const createRecreated = cacheDeployments(async (...mutations: FixtureMutation[]) => {
   const deployment = await createDeployment(
     addEnds,
     addTransitSwitch("ts2"),
@@ -67,7 +70,7 @@ async function createRecreated(...mutations: FixtureMutation[]): Promise<Planned
   ] as const)
     await attach(deployment, { zone, router, transit });
   return deployment;
-}
+});
 
 /** Lists the subcommands that `doctor` suggests for the lost port of a zone. */
 function listFixes({ state }: PlannedDeployment, n: Zone) {
@@ -78,11 +81,11 @@ function listFixes({ state }: PlannedDeployment, n: Zone) {
 }
 
 test.each<[string, Zone[], FixtureMutation[]]>([
-  ["lost ports", [1, 2], [lose(1), lose(2)]],
-  ["lost ports", [2, 1], [lose(1), lose(2)]],
-  ["a lost and a withdrawn port", [1, 2], [lose(1), withdraw(2)]],
-  ["a lost and a withdrawn port", [2, 1], [lose(1), withdraw(2)]],
-  ["withdrawn ports", [1, 2], [withdraw(1), withdraw(2)]],
+  ["lost ports", [1, 2], [LOSE_1, LOSE_2]],
+  ["lost ports", [2, 1], [LOSE_1, LOSE_2]],
+  ["a lost and a withdrawn port", [1, 2], [LOSE_1, WITHDRAW_2]],
+  ["a lost and a withdrawn port", [2, 1], [LOSE_1, WITHDRAW_2]],
+  ["withdrawn ports", [1, 2], [WITHDRAW_1, WITHDRAW_2]],
 ])(
   "attach restores %s in the order %j, and only the join needs a waiver",
   async (_title, order, mutations) => {
@@ -104,7 +107,7 @@ test.each<[string, Zone[], FixtureMutation[]]>([
 );
 
 test("if the new switch has a new port, the router can be detached, and keeping it needs a waiver", async () => {
-  const deployment = await createRecreated(lose(1), lose(2));
+  const deployment = await createRecreated(LOSE_1, LOSE_2);
   await attach(deployment, getLink(1));
   await attach(deployment, { zone: "az2", router: "new", transit: "ts1", addresses: ["169.254.100.9/24"] });
   expect(listFixes(deployment, 2)).toEqual(["attach", "detach"]);
@@ -117,7 +120,7 @@ test("if the new switch has a new port, the router can be detached, and keeping 
 });
 
 test("no command is pasted for a router whose switch was deleted in all zones, and has a new port", async () => {
-  const deployment = await createRecreated(lose(1), lose(2));
+  const deployment = await createRecreated(LOSE_1, LOSE_2);
   await attach(deployment, { zone: "az2", router: "new", transit: "ts1", addresses: ["169.254.100.9/24"] });
   const fixes = runChecks(deployment.state, DOCTOR_CHECKS).findings.flatMap(({ code, fix }) =>
     code === "IC0414" ? fix : [],
@@ -126,7 +129,7 @@ test("no command is pasted for a router whose switch was deleted in all zones, a
 });
 
 test("detach does not delete a disconnected port of another switch", async () => {
-  const deployment = await createRecreated(lose(1), lose(2));
+  const deployment = await createRecreated(LOSE_1, LOSE_2);
   const link = { ...getLink(1), transit: "ts2" };
   await expect(
     deployment.run((session, options) => detachRouter(session, link, options)),

@@ -9,9 +9,9 @@ import { applyManifest, exportManifest } from "#operations/manifest/index";
 import type { AttachmentManifest } from "#operations/manifest/manifest";
 import type { EditPlan } from "#operations/pipeline/index";
 import { applyChange } from "#operations/pipeline/index";
-import { addRouter, usePlannedDeployments } from "#test/harness/deployment/planned-deployment";
+import { addRouter, useRuleDeployments } from "#test/harness/deployment/planned-deployment";
 
-const createBareDeployment = usePlannedDeployments();
+const createBareDeployment = useRuleDeployments();
 
 /** Returns the lines of the objects. */
 function summarize({ plan }: { readonly plan: EditPlan }): string[] {

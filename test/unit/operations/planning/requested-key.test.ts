@@ -8,9 +8,9 @@ import type { ChangeResult, ChangeSession } from "#operations/pipeline/index";
 import { SimulatedDeployment } from "#operations/pipeline/index";
 import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import { runOvn } from "#test/harness/analysis/fixture-mutations";
-import { addRouter, usePlannedDeployments } from "#test/harness/deployment/planned-deployment";
+import { addRouter, cacheDeployments, useRuleDeployments } from "#test/harness/deployment/planned-deployment";
 
-const createDeployment = usePlannedDeployments();
+const createDeployment = cacheDeployments(useRuleDeployments());
 
 const PORT = "lsp-ts1-az1-red";
 const OPTIONS = { dryRun: true, force: true };

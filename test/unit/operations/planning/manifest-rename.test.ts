@@ -7,9 +7,9 @@ import { applyManifest, exportManifest } from "#operations/manifest/index";
 import type { AttachmentManifest } from "#operations/manifest/manifest";
 import { listAllOwners } from "#operations/manifest/tenant-rows";
 import type { PlannedDeployment } from "#test/harness/deployment/planned-deployment";
-import { addRouter, usePlannedDeployments } from "#test/harness/deployment/planned-deployment";
+import { addRouter, cacheDeployments, useRuleDeployments } from "#test/harness/deployment/planned-deployment";
 
-const createBareDeployment = usePlannedDeployments();
+const createBareDeployment = useRuleDeployments();
 
 type Sections = Omit<Manifest, "version">;
 
@@ -32,7 +32,7 @@ function apply(
   );
 }
 
-async function createDeployment(...manifests: Sections[]) {
+const createDeployment = cacheDeployments(async (...manifests: Sections[]) => {
   const deployment = await createBareDeployment(
     addRouter("az1", "red", { options: { "ic-route-tag": "a=b" } }),
     addRouter("az1", "blue"),
@@ -41,7 +41,7 @@ async function createDeployment(...manifests: Sections[]) {
   );
   await apply(deployment, manifests);
   return deployment;
-}
+});
 
 /** Returns the message and the hints of a command that must fail. */
 async function getFailure(...args: Parameters<typeof apply>): Promise<string> {

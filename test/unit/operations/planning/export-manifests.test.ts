@@ -6,9 +6,9 @@ import { exportManifests } from "#operations/manifest/export-manifests";
 import type { Manifest } from "#operations/manifest/index";
 import { applyManifest, exportManifest } from "#operations/manifest/index";
 import { toAnyTransaction } from "#operations/manifest/ownership";
-import { addRouter, usePlannedDeployments } from "#test/harness/deployment/planned-deployment";
+import { addRouter, useRuleDeployments } from "#test/harness/deployment/planned-deployment";
 
-const createBareDeployment = usePlannedDeployments();
+const createBareDeployment = useRuleDeployments();
 
 const tagged = (tag: string) => ({
   options: { "ic-route-tag": tag, "ic-route-learn-tag-rules": `allow:${tag}` },

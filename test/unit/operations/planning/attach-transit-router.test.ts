@@ -7,13 +7,18 @@ import { exportManifest } from "#operations/manifest/index";
 import { planChange } from "#operations/pipeline/index";
 import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import type { PlannedDeployment } from "#test/harness/deployment/planned-deployment";
-import { addRouter, deleteRouter, usePlannedDeployments } from "#test/harness/deployment/planned-deployment";
+import {
+  addRouter,
+  cacheDeployments,
+  deleteRouter,
+  useRuleDeployments,
+} from "#test/harness/deployment/planned-deployment";
 import { addChassis } from "#test/unit/deployment/gateway-mutations";
 
-const createBareDeployment = usePlannedDeployments();
+const createBareDeployment = useRuleDeployments();
 
 /** Adds the transit router tr1, and the router red and the switch web to az1. */
-const createDeployment = (...mutations: FixtureMutation[]) =>
+const createDeployment = cacheDeployments((...mutations: FixtureMutation[]) =>
   createBareDeployment(
     addRouter("az1", "red"),
     (fixture) =>
@@ -21,7 +26,8 @@ const createDeployment = (...mutations: FixtureMutation[]) =>
         .add("ic.nb", "Transit_Router", { name: "tr1" })
         .add("az1.nb", "Logical_Switch", { name: "web" }),
     ...mutations,
-  );
+  ),
+);
 
 const RED = { router: "red", transit: "tr1" };
 const WEB = { router: "web", addresses: ["10.9.0.1/24"] };

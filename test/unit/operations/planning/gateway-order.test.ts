@@ -6,9 +6,9 @@ import type { Manifest } from "#operations/manifest/index";
 import { applyManifest } from "#operations/manifest/index";
 import type { AttachmentManifest } from "#operations/manifest/manifest";
 import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
-import { addRouter, usePlannedDeployments } from "#test/harness/deployment/planned-deployment";
+import { addRouter, useRuleDeployments } from "#test/harness/deployment/planned-deployment";
 
-const createBareDeployment = usePlannedDeployments();
+const createBareDeployment = useRuleDeployments();
 
 const addGateway: FixtureMutation = (fixture) => {
   fixture.add("az1.sb", "Encap", { _uuid: "gw1b", type: "geneve", ip: "192.0.2.11", chassis_name: "gw1b" });

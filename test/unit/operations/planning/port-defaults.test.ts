@@ -11,19 +11,21 @@ import type { PlannedDeployment } from "#test/harness/deployment/planned-deploym
 import {
   addRouter,
   addTransitSwitch,
-  openOffline,
-  usePlannedDeployments,
+  cacheDeployments,
+  useRuleDeployments,
 } from "#test/harness/deployment/planned-deployment";
+import { addDetachedRouter } from "./attach-fixtures.ts";
 
-const createBareDeployment = usePlannedDeployments();
+const createBareDeployment = useRuleDeployments();
 
-const createDeployment = (...mutations: FixtureMutation[]) =>
+const createDeployment = cacheDeployments((...mutations: FixtureMutation[]) =>
   createBareDeployment(
     addRouter("az1", "red"),
     addRouter("az1", "blue"),
     addTransitSwitch("ts2"),
     ...mutations,
-  );
+  ),
+);
 
 type Operation = (session: ChangeSession, options: ChangeOptions) => Promise<ChangeResult>;
 
@@ -42,29 +44,6 @@ const attach =
     attachRouter(session, { zone: "az1", router: "red", transit }, options);
 const getPort = (deployment: PlannedDeployment, name: string) =>
   deployment.getView("az1").nbIndexes.routerPortByName.get(name);
-
-/** Adds a router to az2 that is not part of the interconnection. */
-const addDetachedRouter =
-  (network: string): FixtureMutation =>
-  (fixture) =>
-    fixture
-      .add("az2.nb", "Logical_Router_Port", { name: "other", mac: "0a:00:00:00:00:77", networks: [network] })
-      .add("az2.nb", "Logical_Router", { name: "other", ports: ["other"] });
-
-test.each([
-  ["attach", attach("ts2")],
-  ["apply", apply(tenant("red", "ts2"))],
-])("%s avoids the networks of other zones and switches, also on a snapshot", async (_, operation) => {
-  const deployment = await createDeployment(
-    addDetachedRouter("169.254.102.9/23"),
-    addTransitSwitch("ts3", { other_config: { subnet: "169.254.101.128/25" } }),
-    addTransitSwitch("ts4", { external_ids: { "ovn-ic-address:169.254.104.7/24": "az3/lr3" } }),
-  );
-  const { session } = await openOffline(await deployment.openSession());
-  const offline = await operation(session, { dryRun: true, force: true });
-  expect((await deployment.run(operation)).plan.digest).toBe(offline.plan.digest);
-  expect(getPort(deployment, "lrp-red-ts2")?.networks).toEqual(["169.254.105.1/24"]);
-});
 
 test("the switches of one plan get distinct networks, and leave out those that it lists later", async () => {
   const deployment = await createDeployment(

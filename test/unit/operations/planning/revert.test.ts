@@ -12,17 +12,13 @@ import { applyManifest, listDesiredAttachments } from "#operations/manifest/inde
 import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import { RUNS_ALL_COMBINATIONS } from "#test/harness/combinations";
 import type { PlannedDeployment } from "#test/harness/deployment/planned-deployment";
-import {
-  addRouter,
-  addTransitSwitch,
-  usePlannedDeployments,
-} from "#test/harness/deployment/planned-deployment";
+import { addRouter, addTransitSwitch, useRuleDeployments } from "#test/harness/deployment/planned-deployment";
 import { createRandom, SEED } from "#test/harness/random";
 import { SLOW_TEST_TIMEOUT_MS } from "#test/harness/wait";
 import { addChassis, assign } from "#test/unit/deployment/gateway-mutations";
 import { generateManifestPair } from "./random-manifests.ts";
 
-const createDeployment = usePlannedDeployments();
+const createDeployment = useRuleDeployments();
 
 const ROUNDS = RUNS_ALL_COMBINATIONS ? 150 : 6;
 

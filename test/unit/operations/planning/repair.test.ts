@@ -6,9 +6,9 @@ import type { ChangeOptions } from "#operations/pipeline/index";
 import type { RepairSpec } from "#operations/repair/apply-fixes";
 import { applyFixes } from "#operations/repair/apply-fixes";
 import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
-import { usePlannedDeployments } from "#test/harness/deployment/planned-deployment";
+import { cacheDeployments, useRuleDeployments } from "#test/harness/deployment/planned-deployment";
 
-const createDeployment = usePlannedDeployments();
+const createDeployment = cacheDeployments(useRuleDeployments());
 
 const STALE_CHASSIS = "IC0702";
 

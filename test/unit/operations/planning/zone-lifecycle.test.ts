@@ -1,4 +1,4 @@
-/** Tests the plans of the zone operations. No controller is connected, so every controller counts as stopped. */
+/** Tests the plans of the zone operations. No controller is running. */
 
 import { describe, expect, test } from "vitest";
 import { formatReservationKey } from "#core/model/index";
@@ -7,9 +7,9 @@ import type { Problem } from "#core/util/problem";
 import { createControllerCheck } from "#operations/zone/controller-check";
 import { adoptZone, decommissionZone, drainZone, renameZone, undrainZone } from "#operations/zone/lifecycle";
 import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
-import { addRouter, usePlannedDeployments } from "#test/harness/deployment/planned-deployment";
+import { addRouter, cacheDeployments, useRuleDeployments } from "#test/harness/deployment/planned-deployment";
 
-const createDeployment = usePlannedDeployments();
+const createDeployment = cacheDeployments(useRuleDeployments());
 
 const DRY_RUN = { dryRun: true, force: true };
 const AZ2_DATABASES = ["az2.nb", "az2.sb"];
