@@ -50,7 +50,8 @@ done
 list_files() {
   find "$1" -name '*.long.test.ts'
   printf 'env.%s\n' "${counts[@]%=*}" |
-    grep -rlF -e 'selectReleases(' -e 'scaleRounds(' -e 'scaleRuns(' -e 'sampleCases(' -e 'sampleOneMore(' -e RUNS_ALL_COMBINATIONS -f - --include='*.test.ts' "$1"
+    grep -rlF -e 'selectReleases(' -e 'scaleRounds(' -e 'scaleRuns(' -e 'sampleCases(' -e 'sampleOneMore(' \
+      -e 'useRuleDeployments(' -e RUNS_ALL_COMBINATIONS -f - --include='*.test.ts' "$1"
 }
 
 files=()
