@@ -28,6 +28,7 @@ import {
 import { RowLayout } from "#client/src/replica/row-layout";
 import { encodeDatum, normalizeDatum } from "#client/src/wire/datum";
 import type { DatabaseName, RowSource } from "#core/model/index";
+import { getOrCreate } from "#core/util/maps";
 
 /** The error thrown for a change that a real server would reject. */
 export class FixtureError extends Error {}
@@ -76,7 +77,8 @@ export class FixtureDatabase<S extends OvsSchema> implements RowSource<S> {
   readonly #rows: MemoryDatabase<S>;
   readonly #description: S;
   readonly #described: DatabaseSchema;
-  readonly #layouts: ReadonlyMap<string, RowLayout>;
+  /** The layouts of the edited tables. Most fixtures use only a few tables. */
+  readonly #layouts = new Map<string, RowLayout>();
   readonly #references: ReferenceColumns;
   #inserted = 0;
 
@@ -92,12 +94,6 @@ export class FixtureDatabase<S extends OvsSchema> implements RowSource<S> {
     this.#described = parseSchemaCached(description);
     this.#rows = new MemoryDatabase(description, parseSchemaCached(server));
     this.#references = getReferenceColumns(this.#described);
-    this.#layouts = new Map(
-      [...this.#described.tables.values()].map((table) => [
-        table.name,
-        new RowLayout(table, parseSchemaCached(server).tables.get(table.name)),
-      ]),
-    );
   }
 
   get serverSchema(): DatabaseSchema {
@@ -110,12 +106,12 @@ export class FixtureDatabase<S extends OvsSchema> implements RowSource<S> {
 
   /** Returns a table with untyped rows. */
   store(name: string): ReplicaTable<AnyRow> {
-    if (!this.#layouts.has(name)) throw new FixtureError(`${this.name} has no table ${name}`);
+    if (!this.#described.tables.has(name)) throw new FixtureError(`${this.name} has no table ${name}`);
     return getUntypedTable(this.#rows, name);
   }
 
   get stores(): Iterable<ReplicaTable<AnyRow>> {
-    return [...this.#layouts.keys()].map((name) => this.store(name));
+    return [...this.#described.tables.keys()].map((name) => this.store(name));
   }
 
   /**
@@ -149,9 +145,13 @@ export class FixtureDatabase<S extends OvsSchema> implements RowSource<S> {
   }
 
   #layout(table: string): RowLayout {
-    const layout = this.#layouts.get(table);
-    if (layout === undefined) throw new FixtureError(`${this.name} has no table ${table}`);
-    return layout;
+    const described = this.#described.tables.get(table);
+    if (described === undefined) throw new FixtureError(`${this.name} has no table ${table}`);
+    return getOrCreate(
+      this.#layouts,
+      table,
+      () => new RowLayout(described, this.serverSchema.tables.get(table)),
+    );
   }
 
   #uuid(table: string, label: unknown): Uuid {
