@@ -1,8 +1,13 @@
 /** Edits that build a shared transit switch and its tenants in memory. */
 
+import type { OvsSchema } from "ovsdb-client-ts";
+import { MemoryDatabase } from "ovsdb-client-ts";
+import type { RowSource } from "#core/model/index";
+import { SCHEMAS } from "#core/model/index";
 import type { DatabaseEdit } from "#core/model/tables/database-edit";
-import type { DeploymentDumps } from "#deployment/state/deployment-state";
-import { DeploymentState } from "#deployment/state/deployment-state";
+import { getOrCreate } from "#core/util/maps";
+import type { AnyRowSource, DeploymentDumps } from "#deployment/state/deployment-state";
+import { DeploymentState, getTable } from "#deployment/state/deployment-state";
 import { SimulatedDeployment } from "#operations/pipeline/simulate/simulated-deployment";
 import { setZoneDrained } from "#operations/pipeline/simulate/zone-drain";
 import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
@@ -191,11 +196,66 @@ export async function applySteps(start: DeploymentState, steps: readonly Step[])
   return state;
 }
 
-export function buildHub(
-  steps: readonly Step[],
-  extend = (dumps: DeploymentDumps) => dumps,
-): Promise<DeploymentState> {
+/** Copies a database, so that a lookup need not pass through the copy-on-write tables of each earlier step. */
+function flattenDatabase<S extends OvsSchema>(schema: S, source: RowSource<S>): MemoryDatabase<S> {
+  const copy = new MemoryDatabase(schema, source.serverSchema ?? undefined);
+  for (const table of Object.keys(schema.tables))
+    copy.loadDecoded(table, getTable(source as AnyRowSource, table));
+  return copy;
+}
+
+function flattenState(state: DeploymentState): DeploymentState {
+  const { icNb, icSb, zones } = state.rows;
+  return state.withRows({
+    icNb: flattenDatabase(SCHEMAS.icNb, icNb),
+    icSb: flattenDatabase(SCHEMAS.icSb, icSb),
+    zones: zones.map(({ nb, sb }) => ({
+      nb: flattenDatabase(SCHEMAS.nb, nb),
+      sb: flattenDatabase(SCHEMAS.sb, sb),
+    })),
+  });
+}
+
+/** Returns the dumps of two zones that have only their gateways, and of the switch ts-hub in IC-NB. */
+function dumpEmptyHub(): DeploymentDumps {
+  const fixture = new DeploymentFixture();
+  for (const zone of ["az1", "az2"] as const) {
+    for (const table of ["Switch", "Switch_Port", "Router", "Router_Port", "Router_Static_Route"])
+      fixture.drop(`${zone}.nb`, `Logical_${table}`);
+    fixture.drop(`${zone}.sb`, "Datapath_Binding").drop(`${zone}.sb`, "Port_Binding");
+  }
+  for (const table of ["Datapath_Binding", "Port_Binding", "Route"]) fixture.drop("ic.sb", table);
   const external_ids = { "ovn-ic-shared": "true", "ovn-ic-apply": "hub" };
-  const { dumps } = new DeploymentFixture().add("ic.nb", "Transit_Switch", { name: "ts-hub", external_ids });
-  return applySteps(new DeploymentState(extend(dumps)), [[], ...steps]);
+  return fixture
+    .drop("ic.nb", "Transit_Switch")
+    .add("ic.nb", "Transit_Switch", { name: "ts-hub", external_ids }).dumps;
+}
+
+/** The state after a list of steps, and the results of the further steps that tests have applied to it. */
+interface HubStage {
+  readonly state: DeploymentState;
+  readonly next: Map<Step, Promise<HubStage>>;
+}
+
+async function buildStage(start: DeploymentState, step: Step): Promise<HubStage> {
+  return { state: flattenState(await applySteps(start, [step])), next: new Map() };
+}
+
+const buildEmptyHub = (dumps: DeploymentDumps) => buildStage(new DeploymentState(dumps), []);
+const EMPTY_HUB = await buildEmptyHub(dumpEmptyHub());
+
+/**
+ * Applies steps to the empty hub. Calls that start with the same step objects share the rows of those steps, so the
+ * caller must edit only a copy, such as a `SimulatedDeployment`.
+ *
+ * @param extend changes the dumps of the empty hub
+ */
+export async function buildHub(
+  steps: readonly Step[],
+  extend?: (dumps: DeploymentDumps) => DeploymentDumps,
+): Promise<DeploymentState> {
+  let stage = extend === undefined ? EMPTY_HUB : await buildEmptyHub(extend(dumpEmptyHub()));
+  for (const step of steps) stage = await getOrCreate(stage.next, step, () => buildStage(stage.state, step));
+  // The analyses cache their results by state, so each caller gets its own.
+  return stage.state.withRows({});
 }
