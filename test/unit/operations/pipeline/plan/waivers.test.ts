@@ -1,8 +1,9 @@
 import { expect, test } from "vitest";
+import { getOrCreate } from "#core/util/maps";
 import type { Problem } from "#core/util/problem";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { planChange } from "#operations/pipeline/index";
-import type { PlanStep } from "#operations/pipeline/plan/change";
+import type { ChangePlan, PlanStep } from "#operations/pipeline/plan/change";
 import { PlanWaivers } from "#operations/pipeline/plan/plan-waivers";
 import {
   isWaived,
@@ -48,8 +49,15 @@ function buildState(...faults: readonly Fault[]): DeploymentState {
 
 const HEALTHY = buildState();
 
+const plansByFaults = new Map<string, Promise<ChangePlan>>();
+
+/** Plans each set of faults once. The order of the faults does not affect the rows. */
 async function listErrors(...faults: readonly Fault[]): Promise<readonly Problem[]> {
-  return (await planChange(HEALTHY, { edits: listEditsBetween(HEALTHY, buildState(...faults)) })).errors;
+  const sorted = FAULTS.filter((fault) => faults.includes(fault));
+  const { errors } = await getOrCreate(plansByFaults, sorted.map(({ name }) => name).join(), () =>
+    planChange(HEALTHY, { edits: listEditsBetween(HEALTHY, buildState(...sorted)) }),
+  );
+  return errors;
 }
 
 async function expectRefusalOfOther(waived: Fault, other: Fault): Promise<void> {

@@ -2,6 +2,7 @@
 import { assert, describe, expect, test } from "vitest";
 import type { DatabaseName } from "#core/model/index";
 import { ConflictError, PreconditionError } from "#core/model/tables/database-edit";
+import { memoizeByIdentity } from "#core/model/tables/memoize";
 import type { DeploymentState } from "#deployment/state/deployment-state";
 import type { ChangeScope, PredictedOutcome } from "#operations/pipeline/plan/change";
 import { planChange } from "#operations/pipeline/plan/plan-change";
@@ -52,12 +53,13 @@ const deletePort: FixtureMutation = (fixture) =>
     .drop("az1.nb", "Logical_Switch_Port", "ts1-az1")
     .set("az1.nb", "Logical_Switch", "ts1", { ports: ["ts1-az2"] });
 
-async function predict(change: FixtureMutation, ...setup: FixtureMutation[]): Promise<PredictedOutcome> {
-  const before = build(...setup);
-  const { outcome } = await planChange(before, { edits: listEditsBetween(before, build(...setup, change)) });
+/** Plans each change once. The tests only read the outcome. */
+const predict = memoizeByIdentity(async (change: FixtureMutation): Promise<PredictedOutcome> => {
+  const before = build();
+  const { outcome } = await planChange(before, { edits: listEditsBetween(before, build(change)) });
   assert(outcome !== null);
   return outcome;
-}
+});
 
 async function converge(state: DeploymentState): Promise<DeploymentState> {
   const simulation = new SimulatedDeployment(state);
