@@ -8,14 +8,15 @@ import type { ControllerView } from "#core/sync/plan/controller-view";
 import type { Reconciler } from "#core/sync/plan/index";
 import { ALL_KEYS, ChangeBatch, collectAffectedKeys, formatWorkItemName } from "#core/sync/plan/index";
 import { listAllKeys } from "#core/sync/plan/reconciler";
+import { getOrCreate } from "#core/util/maps";
 import type { AppliedChanges } from "#test/harness/memory/memory-zone";
 import { formatDiagnostic, formatPlan, planItem } from "./plan-summary.ts";
-import type { ReadRecorder } from "./read-recorder.ts";
+import type { ReadRecorder, ValuePath } from "./read-recorder.ts";
 
 export interface TrackedItem {
   readonly reconciler: Reconciler;
   readonly key: string;
-  readonly reads: ReadonlySet<string>;
+  readonly reads: ReadonlySet<ValuePath>;
   /** The planned operations and warnings. */
   readonly outcome: readonly string[];
   /** Whether the plan has operations. */
@@ -36,8 +37,9 @@ export class DependencyTracker {
   readonly #view: ControllerView;
   readonly #recorder: ReadRecorder;
   readonly #reconcilers: readonly Reconciler[];
+  /** The work items, in the order in which they were last planned. */
   readonly #items = new Map<string, TrackedItem>();
-  readonly #readers = new Map<string, Set<string>>();
+  readonly #tablesByReconciler = new Map<Reconciler, Set<string>>();
   /**
    * Counts how often each watch was essential. A watch is essential when it enqueues a work item that needs
    * replanning, and no other watch enqueues that item. The keys are watch names, such as `advertised-routes
@@ -46,8 +48,6 @@ export class DependencyTracker {
   readonly soleTriggerCounts = new Map<string, number>();
   /** The number of plans that changed. */
   differences = 0;
-  /** The tables that each reconciler has read, such as `advertised-routes icSb.Route`. */
-  readonly tables = new Set<string>();
 
   constructor(view: ControllerView, recorder: ReadRecorder, reconcilers: readonly Reconciler[]) {
     this.#view = view;
@@ -60,11 +60,17 @@ export class DependencyTracker {
     return this.#items.values();
   }
 
+  /** The tables that each reconciler has read, such as `advertised-routes icSb.Route`. */
+  get tables(): string[] {
+    return [...this.#tablesByReconciler].flatMap(([{ name }, tables]) =>
+      Array.from(tables, (table) => `${name} ${table}`),
+    );
+  }
+
   /** Replans everything after a change of context. Returns the reconcilers whose plans changed. */
   planAll(): string[] {
-    for (const reconciler of this.#reconcilers)
-      for (const key of listAllKeys(reconciler, this.#view))
-        if (!this.#items.has(getItemId(reconciler, key))) this.#plan(reconciler, key);
+    for (const [reconciler, keys] of this.#listKeys())
+      for (const key of keys) if (!this.#items.has(getItemId(reconciler, key))) this.#plan(reconciler, key);
     return [...this.#items.values()].flatMap((before) => {
       const after = this.#plan(before.reconciler, before.key);
       return isSameOutcome(before, after) ? [] : [before.reconciler.name];
@@ -79,12 +85,11 @@ export class DependencyTracker {
     }
     const watchResults = this.#collectWatchResults(announced);
     const changed = this.#recorder.listChangedPaths(announced);
-    const affected = new Set<string>();
-    for (const what of changed) for (const id of this.#readers.get(what) ?? []) affected.add(id);
+    const affected = new Set<TrackedItem>();
+    for (const path of changed)
+      for (const item of this.#items.values()) if (item.reads.has(path)) affected.add(item);
     const missed: MissedItem[] = [];
-    for (const id of affected) {
-      const before = this.#items.get(id);
-      if (before === undefined) continue;
+    for (const before of affected) {
       const after = this.#plan(before.reconciler, before.key);
       const by =
         watchResults
@@ -111,8 +116,8 @@ export class DependencyTracker {
   #checkNewItems(watchResults: ReadonlyMap<Reconciler, readonly WatchResult[]>): MissedItem[] {
     const missed: MissedItem[] = [];
     const listed = new Set<string>();
-    for (const reconciler of this.#reconcilers) {
-      for (const key of listAllKeys(reconciler, this.#view)) {
+    for (const [reconciler, keys] of this.#listKeys()) {
+      for (const key of keys) {
         const id = getItemId(reconciler, key);
         listed.add(id);
         if (this.#items.has(id)) continue;
@@ -132,9 +137,16 @@ export class DependencyTracker {
       if (listed.has(id)) continue;
       if (tracked.hasOperations)
         missed.push({ ...this.#describeMissed(null, tracked), before: ["(missing from the full pass)"] });
-      this.#untrack(id, tracked);
+      this.#items.delete(id);
     }
     return missed;
+  }
+
+  /** Lists the work keys in one pass. Plans must stay outside a pass, because a cached value hides its reads. */
+  #listKeys(): [Reconciler, Set<string>][] {
+    return this.#view.passCache.run(() =>
+      this.#reconcilers.map((reconciler) => [reconciler, listAllKeys(reconciler, this.#view)]),
+    );
   }
 
   #describeMissed(before: TrackedItem | null, after: TrackedItem): MissedItem {
@@ -146,21 +158,22 @@ export class DependencyTracker {
     };
   }
 
-  /** Returns the work keys that each watch enqueues. */
+  /** Returns the work keys that each watch of a changed table enqueues. */
   #collectWatchResults({
     database,
     changes,
   }: AppliedChanges): ReadonlyMap<Reconciler, readonly WatchResult[]> {
     const batch = new ChangeBatch(database, changes);
+    const changedTables = new Set(changes.map(({ table }) => table));
     return this.#view.passCache.run(() => {
       const pairs = this.#reconcilers.map((reconciler) => {
-        const watches = Object.entries(reconciler.watches[database] ?? {}).map(
-          ([table, watch]): WatchResult => {
+        const watches = Object.entries(reconciler.watches[database] ?? {})
+          .filter(([table]) => changedTables.has(table))
+          .map(([table, watch]): WatchResult => {
             const only = { ...reconciler, watches: { [database]: { [table]: watch } } };
             const keys = collectAffectedKeys(only, this.#view, batch);
             return { table: `${database}.${table}`, keys: keys === ALL_KEYS ? ALL_KEYS : new Set(keys) };
-          },
-        );
+          });
         return [reconciler, watches] as const;
       });
       return new Map(pairs);
@@ -169,8 +182,7 @@ export class DependencyTracker {
 
   #plan(reconciler: Reconciler, key: string): TrackedItem {
     const id = getItemId(reconciler, key);
-    const known = this.#items.get(id);
-    if (known !== undefined) this.#untrack(id, known);
+    this.#items.delete(id);
     let hasOperations = false;
     let outcome: readonly string[] = [];
     const reads = this.#recorder.record(() => {
@@ -182,22 +194,9 @@ export class DependencyTracker {
     });
     const tracked = { reconciler, key, reads, outcome, hasOperations };
     this.#items.set(id, tracked);
-    for (const what of reads) {
-      this.tables.add(`${reconciler.name} ${what.slice(0, what.search(/[:[]/))}`);
-      const readers = this.#readers.get(what);
-      if (readers === undefined) this.#readers.set(what, new Set([id]));
-      else readers.add(id);
-    }
+    const tables = getOrCreate(this.#tablesByReconciler, reconciler, () => new Set());
+    for (const { table } of reads) tables.add(table);
     return tracked;
-  }
-
-  #untrack(id: string, { reads }: TrackedItem): void {
-    this.#items.delete(id);
-    for (const what of reads) {
-      const readers = this.#readers.get(what);
-      readers?.delete(id);
-      if (readers?.size === 0) this.#readers.delete(what);
-    }
   }
 }
 

@@ -20,18 +20,35 @@ import type { KeyExtractor } from "#client/src/replica/row-index";
 import { createColumnKeyExtractor, createComputedKeyExtractor } from "#client/src/replica/row-index";
 import type { AnyRow } from "#client/src/replica/row-layout";
 import type { RowSource } from "#core/model/index";
+import { getOrCreate } from "#core/util/maps";
 import type { FixtureDatabase } from "#test/harness/memory/fixture-database";
 import type { AppliedChanges, FixtureDatabases } from "#test/harness/memory/memory-zone";
 
 type KeyFunction = (row: AnyRow) => IndexKey | readonly IndexKey[] | undefined;
 
 /**
- * Records the reads that occur during a call to `record`. Each read is stored as a string such as
- * `nb.Logical_Router:UUID:options:ic-route-adv`.
+ * The location of a value, such as the table `nb.Logical_Router`, then a UUID, `options` and `ic-route-adv`. Each
+ * location has exactly one object, so paths are compared by identity. The name `*` stands for all rows or all keys.
  */
+export class ValuePath {
+  /** The database and the table, such as `nb.Logical_Router`. */
+  readonly table: string;
+  readonly #children = new Map<string, ValuePath>();
+
+  constructor(table: string) {
+    this.table = table;
+  }
+
+  /** Returns the path of a row, index, column or key within this path. */
+  getChild(name: string): ValuePath {
+    return getOrCreate(this.#children, name, () => new ValuePath(this.table));
+  }
+}
+
+/** Records the reads that occur during a call to `record`. */
 export class ReadRecorder {
   readonly #tables = new Map<string, RecordingTable>();
-  #reads: Set<string> | null = null;
+  #reads: Set<ValuePath> | null = null;
   /**
    * A cache of wrapped rows. It ensures that the same wrapper object is returned for a row throughout a
    * recording.
@@ -47,8 +64,8 @@ export class ReadRecorder {
   });
 
   /** Runs `work` and records its reads. */
-  record(work: () => void): ReadonlySet<string> {
-    const reads = new Set<string>();
+  record(work: () => void): ReadonlySet<ValuePath> {
+    const reads = new Set<ValuePath>();
     this.#reads = reads;
     this.#rows = new Map();
     try {
@@ -60,39 +77,40 @@ export class ReadRecorder {
   }
 
   /** Returns the path of each value that was changed. */
-  listChangedPaths({ database, changes }: AppliedChanges): Set<string> {
-    const found = new Set<string>();
+  listChangedPaths({ database, changes }: AppliedChanges): Set<ValuePath> {
+    const found = new Set<ValuePath>();
     // The table is identified only by its name.
     for (const { table, old, new: now } of changes)
       this.#tables.get(`${database}.${table}`)?.compare(old as AnyRow | null, now as AnyRow | null, found);
     return found;
   }
 
-  read(path: string): void {
+  read(path: ValuePath): void {
     this.#reads?.add(path);
   }
 
-  wrap(row: AnyRow | undefined, table: string): AnyRow | undefined {
+  wrap(row: AnyRow | undefined, table: ValuePath): AnyRow | undefined {
     if (row === undefined || this.#reads === null) return row;
     const known = this.#rows.get(row);
     if (known !== undefined) return known;
-    const wrapped = this.#createProxy(row, `${table}:${row._uuid}`);
+    const wrapped = this.#createProxy(row, table.getChild(row._uuid));
     this.#rows.set(row, wrapped);
     return wrapped;
   }
 
-  #createProxy(row: AnyRow, location: string): AnyRow {
+  #createProxy(row: AnyRow, path: ValuePath): AnyRow {
     const maps = new Map<string, RecordingMap>();
     return new Proxy(row, {
       get: (target, column) => {
         if (typeof column !== "string" || column === "_uuid") return Reflect.get(target, column);
         const value = target[column];
         if (!(value instanceof Map)) {
-          this.read(`${location}:${column}`);
+          this.read(path.getChild(column));
           return value;
         }
         const map =
-          maps.get(column) ?? new RecordingMap(value, (key) => this.read(`${location}:${column}:${key}`));
+          maps.get(column) ??
+          new RecordingMap(value, (key) => this.read(path.getChild(column).getChild(key)));
         maps.set(column, map);
         return map;
       },
@@ -102,9 +120,10 @@ export class ReadRecorder {
   #source<S extends OvsSchema>(database: FixtureDatabase<S>): RowSource<S> {
     const tables = new Map<string, RecordingTable>();
     for (const store of database.stores) {
-      const table = new RecordingTable(this, `${database.name}.${store.name}`, store);
+      const path = new ValuePath(`${database.name}.${store.name}`);
+      const table = new RecordingTable(this, path, store);
       tables.set(store.name, table);
-      this.#tables.set(table.location, table);
+      this.#tables.set(path.table, table);
     }
     return {
       serverSchema: database.serverSchema,
@@ -116,13 +135,13 @@ export class ReadRecorder {
 }
 
 class RecordingTable implements ReplicaTable<AnyRow> {
-  readonly location: string;
+  readonly #path: ValuePath;
   readonly #recorder: ReadRecorder;
   readonly #table: ReplicaTable<AnyRow>;
   readonly #indexes = new Map<string, KeyExtractor<AnyRow>>();
 
-  constructor(recorder: ReadRecorder, location: string, table: ReplicaTable<AnyRow>) {
-    this.location = location;
+  constructor(recorder: ReadRecorder, path: ValuePath, table: ReplicaTable<AnyRow>) {
+    this.#path = path;
     this.#recorder = recorder;
     this.#table = table;
   }
@@ -136,13 +155,13 @@ class RecordingTable implements ReplicaTable<AnyRow> {
   }
 
   get size(): number {
-    this.#recorder.read(`${this.location}:*`);
+    this.#recorder.read(this.#path.getChild("*"));
     return this.#table.size;
   }
 
   get(uuid: Uuid): AnyRow | undefined {
-    this.#recorder.read(`${this.location}:${uuid}`);
-    return this.#recorder.wrap(this.#table.get(uuid), this.location);
+    this.#recorder.read(this.#path.getChild(uuid));
+    return this.#recorder.wrap(this.#table.get(uuid), this.#path);
   }
 
   has(column: string): boolean {
@@ -150,8 +169,8 @@ class RecordingTable implements ReplicaTable<AnyRow> {
   }
 
   *[Symbol.iterator](): Iterator<AnyRow> {
-    this.#recorder.read(`${this.location}:*`);
-    for (const row of this.#table) yield this.#recorder.wrap(row, this.location) ?? row;
+    this.#recorder.read(this.#path.getChild("*"));
+    for (const row of this.#table) yield this.#recorder.wrap(row, this.#path) ?? row;
   }
 
   index(columns: readonly string[]): Index<AnyRow> {
@@ -168,47 +187,48 @@ class RecordingTable implements ReplicaTable<AnyRow> {
     return this.#table.encode(row);
   }
 
+  #getIndexPath(name: string): ValuePath {
+    return this.#path.getChild(`[${name}]`);
+  }
+
   #recording(name: string, index: Index<AnyRow>): Index<AnyRow> {
-    const location = `${this.location}[${name}]`;
-    const read = (values: readonly IndexKey[]) => this.#recorder.read(`${location}:${joinIndexPath(values)}`);
+    const path = this.#getIndexPath(name);
+    const read = (values: readonly IndexKey[]) => this.#recorder.read(path.getChild(joinIndexPath(values)));
     return {
       get: (...values) => {
         read(values);
-        return this.#recorder.wrap(index.get(...values), this.location);
+        return this.#recorder.wrap(index.get(...values), this.#path);
       },
       find: (...values) => {
         read(values);
-        return index.find(...values).flatMap((row) => this.#recorder.wrap(row, this.location) ?? []);
+        return index.find(...values).flatMap((row) => this.#recorder.wrap(row, this.#path) ?? []);
       },
       count: (...values) => {
         read(values);
         return index.count(...values);
       },
       keys: () => {
-        this.#recorder.read(`${location}:*`);
+        this.#recorder.read(path.getChild("*"));
         return index.keys();
       },
     };
   }
 
   /** Adds the differences between two versions of a row to `found`. */
-  compare(old: AnyRow | null, now: AnyRow | null, found: Set<string>): void {
-    const uuid = (old ?? now)?._uuid;
-    if (old === null || now === null) {
-      found.add(`${this.location}:${uuid}`);
-      found.add(`${this.location}:*`);
-    }
+  compare(old: AnyRow | null, now: AnyRow | null, found: Set<ValuePath>): void {
+    const row = this.#path.getChild((old ?? now)?._uuid ?? "");
+    if (old === null || now === null) found.add(row).add(this.#path.getChild("*"));
     for (const column of Object.keys(old ?? now ?? {})) {
       const [before, after] = [old?.[column] ?? null, now?.[column] ?? null];
       if (datumEquals(before, after)) continue;
-      found.add(`${this.location}:${uuid}:${column}`);
-      for (const key of diffMapKeys(before, after)) found.add(`${this.location}:${uuid}:${column}:${key}`);
+      found.add(row.getChild(column));
+      for (const key of diffMapKeys(before, after)) found.add(row.getChild(column).getChild(key));
     }
     for (const [name, keys] of this.#indexes) {
-      const location = `${this.location}[${name}]`;
+      const index = this.#getIndexPath(name);
       const [before, after] = [listIndexPaths(keys, old), listIndexPaths(keys, now)];
       for (const path of [...before, ...after])
-        if (before.has(path) !== after.has(path)) found.add(`${location}:${path}`).add(`${location}:*`);
+        if (before.has(path) !== after.has(path)) found.add(index.getChild(path)).add(index.getChild("*"));
     }
   }
 }
