@@ -1,7 +1,7 @@
 /** Round-trips random configurations through `exportManifest` and the apply planners. */
 import fc from "fast-check";
 import type { AnyRow, Datum } from "ovsdb-client-ts";
-import { isUuid, parseSchema } from "ovsdb-client-ts";
+import { isUuid } from "ovsdb-client-ts";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
 import { scaleRuns } from "#client/test/fixtures/runs";
@@ -18,7 +18,7 @@ import {
 } from "#operations/manifest/index";
 import { simulateEdit } from "#operations/pipeline/simulate/simulate-edit";
 import { toDeploymentState } from "#test/harness/deployment/dumps";
-import type { FixtureRows } from "#test/harness/memory/memory-zone";
+import type { FixtureDatabases, FixtureRows } from "#test/harness/memory/memory-zone";
 import { MemoryZone } from "#test/harness/memory/memory-zone";
 import { buildDeploymentDumps } from "#test/unit/deployment/state/dump-fixtures";
 
@@ -193,6 +193,13 @@ function buildDeployment(
   );
 }
 
+const EMPTY_STATE = toDeploymentState(new MemoryZone({}));
+
+/** Exports the rows directly, because a conversion to dumps would take longer than the export. */
+function exportYaml({ nb, sb, icNb, icSb }: FixtureDatabases): string {
+  return toYaml(exportManifest(EMPTY_STATE.withRows({ icNb, icSb, zones: [{ nb, sb }] })));
+}
+
 /** Reverses the rows of each table, and gives all rows other UUIDs. */
 function reorderRows(fixture: FixtureRows): FixtureRows {
   const references = ["ports", "gateway_chassis", "ha_chassis", "ha_chassis_group"];
@@ -214,7 +221,7 @@ const GENERATED_KEY = /^(ovn-ic-apply|requested-tnl-key$)/;
 
 /** Serializes all rows, with references as names instead of UUIDs. */
 function normalizeRows(database: DatabaseName, rowsOf: (table: string) => Iterable<AnyRow>): string[] {
-  const tables = [...parseSchema(SCHEMAS[database]).tables.keys()];
+  const tables = Object.keys(SCHEMAS[database].tables);
   const all = tables.flatMap((table) => [...rowsOf(table)].map((row): [string, AnyRow] => [table, row]));
   const called = new Map<string, string>(
     all.map(([, row]) => [row._uuid, `<${String(row["name"] ?? row["chassis_name"])}>`]),
@@ -239,7 +246,7 @@ test("applying an exported manifest recreates the configuration", async () => {
         buildDeployment(given, true).databases,
         buildDeployment(given, false).databases,
       ];
-      const file: Manifest = parse(toYaml(exportManifest(toDeploymentState({ databases: whole }))));
+      const file: Manifest = parse(exportYaml(whole));
       const global = await simulateEdit(planIcApply([file], ALL_ZONES), empty.icNb);
       expect(normalizeRows("icNb", (table) => global.rows.table(table))).toEqual(
         normalizeRows("icNb", (table) => whole.icNb.store(table)),
@@ -267,10 +274,9 @@ test("applying an exported manifest recreates the configuration", async () => {
 test("the YAML has no aliases, and does not depend on the UUIDs and the order of rows", () => {
   fc.assert(
     fc.property(manifestArbitrary, (given) => {
-      const { databases } = buildDeployment(given, true);
-      const text = toYaml(exportManifest(toDeploymentState({ databases })));
+      const text = exportYaml(buildDeployment(given, true).databases);
       expect(() => parse(text, { maxAliasCount: 0 })).not.toThrow();
-      expect(toYaml(exportManifest(toDeploymentState(buildDeployment(given, true, reorderRows))))).toBe(text);
+      expect(exportYaml(buildDeployment(given, true, reorderRows).databases)).toBe(text);
     }),
   );
 });

@@ -74,9 +74,11 @@ test.each([
   ["a cycle", "a: &a {b: *a}", "100 levels"],
   ["101 levels", `${"[".repeat(101)}1${"]".repeat(101)}`, "100 levels"],
   ["more levels than the stack holds", "[".repeat(20_000) + "]".repeat(20_000), "100 levels"],
-])("refuses %s", (_, text, part) => {
-  expect(() => parse(text)).toThrow(CommandError);
-  expect(() => parse(text)).toThrow(part);
+])("refuses %s", async (_, text, part) => {
+  // The promise keeps the error for both assertions, because the large texts are slow to parse.
+  const result = (async () => parse(text))();
+  await expect(result).rejects.toThrow(CommandError);
+  await expect(result).rejects.toThrow(part);
 });
 
 test("a directory's files are read in any letter case, and each document is located in its file", async () => {

@@ -5,6 +5,9 @@ import type { CommitOutcome, PlannedTransaction } from "#core/sync/plan/work-ite
 import { Scheduler } from "#core/sync/scheduler/scheduler";
 import { MemoryZone } from "#test/harness/memory/memory-zone";
 
+/** A scheduler only reads its sources, so all tests share these. */
+const EMPTY_SOURCES: ZoneSources = new MemoryZone({}).databases;
+
 /** A test reconciler. Each work item plans the same write repeatedly until that write is committed. */
 export class ScriptedReconciler {
   /** Keys of the items with a pending IC-SB write. */
@@ -45,10 +48,7 @@ export function resetScheduler(): void {
 }
 
 /** Replaces the scheduler with one that runs variants of the scripted reconciler. */
-export function useScheduler(
-  reconcilers: readonly Reconciler[],
-  sources: ZoneSources = new MemoryZone({}).databases,
-): void {
+export function useScheduler(reconcilers: readonly Reconciler[], sources = EMPTY_SOURCES): void {
   reported = [];
   sent = [];
   scheduler = new Scheduler({

@@ -150,7 +150,9 @@ it.each(range(6))(
     };
     const allKeys = range(4).flatMap((n) => PREFIXES.map((text) => joinKey(routerId(n), networkKey(text))));
     const listOperations = (keys: Iterable<string>) =>
-      [...keys].flatMap((key) => formatPlan(planItem(reconciler, key, view, false).plan)).sort();
+      view.passCache.run(() =>
+        [...keys].flatMap((key) => formatPlan(planItem(reconciler, key, view, false).plan)).sort(),
+      );
 
     replan(listAllKeys(reconciler, view));
     for (let step = 0; step < 30; step++) {
@@ -159,8 +161,9 @@ it.each(range(6))(
       const counts = [...counter.countAll(view)].filter(([, count]) => count > 0);
       expect(Object.fromEntries(counts)).toEqual(expected.counts);
       expect(new Set(planned.flatMap(({ warnings }) => warnings))).toEqual(expected.warnings);
-      expect(planned.flatMap(({ operations }) => operations).sort()).toEqual(listOperations(allKeys));
-      expect(listOperations(listAllKeys(reconciler, view))).toEqual(listOperations(allKeys));
+      const allOperations = listOperations(allKeys);
+      expect(planned.flatMap(({ operations }) => operations).sort()).toEqual(allOperations);
+      expect(listOperations(listAllKeys(reconciler, view))).toEqual(allOperations);
       replan(listWokenKeys(zone, editRandomRow()));
     }
   },
