@@ -4,17 +4,19 @@
  */
 
 import { serialize } from "node:v8";
-import type { OvsSchema } from "ovsdb-client-ts";
+import type { JsonObject, OvsSchema } from "ovsdb-client-ts";
+import { parseJson } from "ovsdb-client-ts";
 import { assessDatabase } from "#core/connection/database-liveness";
 import type { DatabaseName } from "#core/model/index";
 import { SCHEMAS } from "#core/model/index";
 import type { CronJob } from "#core/model/liveness/cron-job";
 import { extendSchema, RBAC_POLICIES, reduceSchema } from "#core/model/rbac/index";
+import { getOrCreate } from "#core/util/maps";
 import type { ZoneLiveness } from "#deployment/liveness/liveness";
 import type { DatabaseDump } from "#deployment/state/database-dump";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
 import type { DatabaseId } from "#test/harness/databases/names";
-import { toDatabaseDump } from "#test/harness/deployment/dumps";
+import { encodeTables } from "#test/harness/deployment/dumps";
 import { FixtureDatabase, labelToUuid } from "#test/harness/memory/fixture-database";
 
 export type Row = Readonly<Record<string, unknown>>;
@@ -377,11 +379,22 @@ function getDump(database: DatabaseName, given: Tables, hasRbac: boolean): Datab
   return dump;
 }
 
+/** The dumps share their schemas, because a schema is much larger than the rows of a fixture, and is slow to parse. */
+const serverSchemas = new Map<string, { readonly schema: OvsSchema; readonly json: JsonObject }>();
+
+function getServerSchema(database: DatabaseName, hasRbac: boolean) {
+  return getOrCreate(serverSchemas, `${database} ${hasRbac}`, () => {
+    const described: OvsSchema = SCHEMAS[database];
+    const isIc = described.name in RBAC_POLICIES;
+    const schema = isIc ? (hasRbac ? extendSchema : reduceSchema)(described) : described;
+    // The cast is safe because a schema is an object.
+    return { schema, json: parseJson(JSON.stringify(schema)) as JsonObject };
+  });
+}
+
 /** Builds the dump that a server with the newest schema would return. */
 function buildDump(database: DatabaseName, given: Tables, hasRbac: boolean): DatabaseDump {
-  const described: OvsSchema = SCHEMAS[database];
-  const isIc = described.name in RBAC_POLICIES;
-  const schema = isIc ? (hasRbac ? extendSchema : reduceSchema)(described) : described;
+  const { schema, json } = getServerSchema(database, hasRbac);
   const memory = new FixtureDatabase<OvsSchema>(database, schema);
   memory.edit(Object.entries(given).flatMap(([table, rows]) => rows.map((row) => ({ insert: table, row }))));
   const remote = `unix:${database}.sock`;
@@ -389,6 +402,7 @@ function buildDump(database: DatabaseName, given: Tables, hasRbac: boolean): Dat
   const servers = [{ remote, state: server, reason: null, certificates: [] }];
   const probe = { timestamp: DUMP_TIME, servers, index: null, files: [], unverified: false };
   // The age of a gateway's record counts to the time of the dump.
-  const time = "Chassis_Private" in given && { timestamp: DUMP_TIME };
-  return { ...toDatabaseDump(memory), remote, server, probe, ...time };
+  const timestamp = "Chassis_Private" in given ? DUMP_TIME : "";
+  const tables = encodeTables(memory.serverSchema, (name) => memory.store(name));
+  return { database, remote, timestamp, schema: json, server, tables, probe };
 }
