@@ -1,12 +1,12 @@
 /** Tests that the work of each analysis is linear in the number of tenants that share a provider switch. */
-import { expect, test } from "vitest";
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { IncrementalHealth } from "#analysis/monitoring/index";
 import { analyzeReachability } from "#analysis/reachability/index";
 import { listGateways } from "#analysis/status/gateways";
 import { computeStatus } from "#analysis/status/status";
 import { runSteps } from "#core/util/steps";
 import { DeploymentState } from "#deployment/state/deployment-state";
-import { countCalls } from "#test/harness/analysis/call-counts";
+import { countCallsForBoth } from "#test/harness/analysis/call-counts";
 import type { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 import { addSwitchPorts } from "#test/harness/analysis/fixture-mutations";
 import { labelToUuid } from "#test/harness/memory/fixture-database";
@@ -14,7 +14,12 @@ import { addChassis } from "#test/unit/deployment/gateway-mutations";
 import { buildTenantFixture, getTenantNames } from "./doctor/tenant-fixture.ts";
 import { TIMEOUT_MS } from "./monitoring/follower.ts";
 
-const TENANTS = 50;
+// On a real clock, the load would decide into how many rounds the monitor divides its start.
+beforeEach(() => void vi.useFakeTimers({ toFake: ["performance"] }));
+afterEach(() => void vi.useRealTimers());
+
+/** The monitor needs at least 16 tenants to divide the deployment into shards. */
+const TENANTS = 24;
 
 /** The files that visit the ports of the provider switch once for each shard of the monitor, and not for each trace. */
 const SCANS_PER_SHARD = /\/(?:health-summary|row-domains|switch-acls)\./;
@@ -103,7 +108,7 @@ function buildDeployment(tenants: number): DeploymentState {
 
 function startMonitor(deployment: DeploymentState): void {
   const monitor = new IncrementalHealth(TIMEOUT_MS);
-  // A round has a time limit, so the first result can take several rounds.
+  // The first result can take several rounds.
   while (!monitor.isComplete) runSteps(monitor.evaluate(deployment, []));
 }
 
@@ -121,9 +126,8 @@ test.for<[string, (deployment: DeploymentState) => unknown, RegExp?]>([
 ])(
   "twice as many tenants on a provider switch at most double the work for %s",
   async ([, analyze, exempt]) => {
-    const [few, many] = [buildDeployment(TENANTS), buildDeployment(2 * TENANTS)];
-    const before = await countCalls(() => analyze(few));
-    const after = await countCalls(() => analyze(many));
+    const deployments = [buildDeployment(TENANTS), buildDeployment(2 * TENANTS)] as const;
+    const [before, after] = await countCallsForBoth(deployments, analyze);
     expect(before.size).toBeGreaterThan(500);
     // A function that is called for each pair of tenants has four times as many calls. Sorting stays below a factor of 3.
     const quadratic = [...after].filter(

@@ -9,7 +9,7 @@ import { computeZoneImpact } from "#core/sync/impact/impact";
 import { RECONCILERS } from "#core/sync/reconcilers/index";
 import { simulate } from "#core/sync/simulation/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
-import { countCalls } from "#test/harness/analysis/call-counts";
+import { countCallsForBoth } from "#test/harness/analysis/call-counts";
 import type { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
 import { sampleCases } from "#test/harness/combinations";
 import { addShop } from "./doctor/cases/load-balancers.ts";
@@ -48,9 +48,7 @@ const SCANS_PER_PATH: Readonly<Record<string, RegExp>> = {
 test.each(sampleCases(Object.entries(REPEATED_ROWS)))(
   "twice as many %s at most double the work",
   async (kind, create) => {
-    const [few, many] = [create(ROWS), create(2 * ROWS)];
-    const before = await countCalls(() => runAnalyses(few));
-    const after = await countCalls(() => runAnalyses(many));
+    const [before, after] = await countCallsForBoth([create(ROWS), create(2 * ROWS)], runAnalyses);
     expect(before.size).toBeGreaterThan(1000);
     // A function that is called for each pair of rows has four times as many calls. Sorting stays below a factor of 3.
     const quadratic = [...after].filter(

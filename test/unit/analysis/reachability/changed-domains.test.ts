@@ -4,7 +4,7 @@ import { selectComparedDomains } from "#analysis/reachability/compared-domains";
 import { groupDomains } from "#analysis/reachability/ends/domains";
 import { analyzeReachability, compareReachability, selectChangedDomains } from "#analysis/reachability/index";
 import { DeploymentState } from "#deployment/state/deployment-state";
-import { countCalls } from "#test/harness/analysis/call-counts";
+import { countCalls, countCallsForBoth, sumCallsOf } from "#test/harness/analysis/call-counts";
 import type { DeploymentFixture, Row } from "#test/harness/analysis/deployment-fixture";
 import { STOPPED } from "#test/harness/analysis/deployment-fixture";
 import { createRandom, pickRandom, SEED } from "#test/harness/random";
@@ -153,10 +153,10 @@ type Side = readonly [steps: readonly Step[], reading?: Reading];
 
 /** Returns the number of changes. A difference in a shared row, which no trace reads, makes a comparison complete. */
 function expectCompleteResult([earlier, wasRead]: Side, [later, isRead]: Side): number {
-  const compare = (mark: string) =>
-    compareReachability(buildState(earlier, TENANTS, wasRead), buildState(later, TENANTS, isRead, mark));
-  const complete = compare("other");
+  const baseline = buildState(earlier, TENANTS, wasRead);
+  const compare = (mark: string) => compareReachability(baseline, buildState(later, TENANTS, isRead, mark));
   const restricted = compare("");
+  const complete = compare("other");
   const context = JSON.stringify([earlier, wasRead, later, isRead]);
   // Only the complete comparison lists the paths of an unchanged domain that are unknown in both states.
   const omitUnknown = (changes: typeof complete) =>
@@ -279,20 +279,18 @@ test.each<[ChangeName, string[]]>([
   expect(selected.flatMap(([first]) => first?.domain.transitSwitches ?? []).sort()).toEqual(expected);
 });
 
-async function countCallsOf(name: string, work: () => unknown): Promise<number> {
-  const calls = [...(await countCalls(work))].filter(([key]) => key.endsWith(` ${name}`));
-  return calls.reduce((sum, [, count]) => sum + count, 0);
-}
-
 test("the comparison of an analyzed state traces as many packets for 8 tenants as for 4", async () => {
-  const countTraces = (count: number) => {
+  const prepare = (count: number) => {
     const states = [buildState([], count), buildState([["a policy", 2]], count)] as const;
     analyzeReachability(states[1]);
-    return countCallsOf("runPathProbe", () => compareReachability(...states));
+    return states;
   };
-  const few = await countTraces(4);
+  const counts = await countCallsForBoth([prepare(4), prepare(8)], (states) =>
+    compareReachability(...states),
+  );
+  const [few, many] = counts.map((calls) => sumCallsOf("runPathProbe", calls));
   expect(few).toBeGreaterThan(0);
-  expect(await countTraces(8)).toBe(few);
+  expect(many).toBe(few);
 });
 
 test.each<[ChangeName, number]>([
@@ -301,7 +299,6 @@ test.each<[ChangeName, number]>([
 ])("the selection among 40 domains after a change of %s needs %i searches", async (name, expected) => {
   const states = [buildState([], 40), buildState([[name, 2]], 40)] as const;
   const domains = groupDomains(states).flat();
-  expect(await countCallsOf("followLinks", () => domains.filter(selectChangedDomains(...states)))).toBe(
-    expected,
-  );
+  const calls = await countCalls(() => domains.filter(selectChangedDomains(...states)));
+  expect(sumCallsOf("followLinks", calls)).toBe(expected);
 });

@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { getProbedPairs } from "#analysis/reachability/probed-paths";
 import { runSteps } from "#core/util/steps";
-import { countCalls } from "#test/harness/analysis/call-counts";
+import { countCallsForBoth, sumCallsOf } from "#test/harness/analysis/call-counts";
 import type { HubRouter } from "./hub-fixture.ts";
 import { buildHubFixture, convergeFixture } from "./hub-fixture.ts";
 
@@ -39,16 +39,16 @@ test.for([
 );
 
 test("the routers that have an equal prefix are examined once for each network, and not for each trace", async () => {
-  const count = async (tenants: number) => {
+  const build = (tenants: number) => {
     const routers = Array.from({ length: tenants }, (_, i) => ({
       networks: ["10.0.1.1/24", `10.100.${i}.1/24`],
       transitOptions: { "ic-route-filter-adv": `10.100.${i}.0/24` },
     }));
-    const state = await buildState(routers, [{ networks: ["10.99.0.1/24"] }]);
-    const calls = [...(await countCalls(() => runSteps(getProbedPairs(state))))];
-    return calls.find(([name]) => name.endsWith(" leadsToRouter"))?.[1] ?? 0;
+    return buildState(routers, [{ networks: ["10.99.0.1/24"] }]);
   };
-  const [few, many] = [await count(6), await count(12)];
+  const states = [await build(6), await build(12)] as const;
+  const counts = await countCallsForBoth(states, (state) => runSteps(getProbedPairs(state)));
+  const [few = 0, many = 0] = counts.map((calls) => sumCallsOf("leadsToRouter", calls));
   expect(few).toBeGreaterThan(0);
   // The paths grow by a factor of 4.4. A visit of each router for each path would double that.
   expect(many / few).toBeLessThan(5);
