@@ -16,7 +16,7 @@ import type { Assertion } from "#core/model/transit/assertions";
 import { DeploymentState, withMemoization } from "#deployment/state/deployment-state";
 
 /** Traces each pair with a classifier of its own. */
-export function traceEveryPair(deployments: readonly DeploymentState[]): ProbedPair[] {
+function traceEveryPair(deployments: readonly DeploymentState[]): ProbedPair[] {
   const states = [...deployments.entries()];
   const splitGroup = ({ ends }: EndGroup) => ends.map((end) => new EndGroup(end, [end]));
   const tracePair = (from: EndGroup, to: EndGroup) =>
@@ -49,22 +49,33 @@ export function copyState(deployment: DeploymentState): DeploymentState {
   return new DeploymentState(deployment.dumps, deployment.rows, new Set(excluded));
 }
 
-/** Checks that each path has the same verdict, causes, crossings and transits as in the reference. */
-export function expectPathsOfEveryPair(deployment: DeploymentState): void {
+/**
+ * Checks that each path has the same verdict, causes, crossings and transits as in the reference. Returns the groups of
+ * the analysis and the pairs of the reference, so that further assertions need not trace them again.
+ */
+export function expectPathsOfEveryPair(deployment: DeploymentState): {
+  groups: readonly PathGroup[];
+  pairs: ProbedPair[];
+} {
+  const { groups } = analyzeReachability(copyState(deployment));
   const state = copyState(deployment).withOptionalIc();
-  expect(describeGroups(analyzeReachability(copyState(deployment)).groups)).toEqual(
-    describeGroups(buildReachability(state, traceEveryPair([state]), 0).groups),
-  );
+  const pairs = traceEveryPair([state]);
+  expect(describeGroups(groups)).toEqual(describeGroups(buildReachability(state, pairs, 0).groups));
+  return { groups, pairs };
 }
 
 /**
  * Checks that an assertion is violated if a request of the reference refutes it. Only the assertions without a prefix or
  * a protocol are compared, because they cover all requests between the offered networks of their routers.
+ *
+ * @param pairs the pairs of the reference, if the caller has them
  */
-export function expectAssertionsOfEveryPair(deployment: DeploymentState): void {
+export function expectAssertionsOfEveryPair(
+  deployment: DeploymentState,
+  pairs = traceEveryPair([copyState(deployment).withOptionalIc()]),
+): void {
   const isCovered = ({ states: [end] }: PathEnd) =>
     end?.kind === "connected" && end.localZones.length === 0 && getOfferTest(end.domain)(end);
-  const pairs = traceEveryPair([copyState(deployment).withOptionalIc()]);
   const isRefuted = ({ from, to, expect: expected, ...restrictions }: Assertion) =>
     Object.keys(restrictions).length === 0 &&
     pairs
@@ -80,12 +91,15 @@ export function expectAssertionsOfEveryPair(deployment: DeploymentState): void {
   expect(refuted.filter(({ state }) => state !== "violated")).toEqual([]);
 }
 
-/** Checks that the prediction for a change, and the paths of both states, are the same as in the reference. */
+/**
+ * Checks that the prediction for a change, and the paths of both states, are the same as in the reference. Returns the
+ * pairs of the reference.
+ */
 export function expectPredictionOfEveryPair(
   before: DeploymentState,
   after: DeploymentState,
   onlyMovesPorts = false,
-): void {
+): ProbedPair[] {
   const [old, now] = [copyState(before), copyState(after)];
   const actual = describePrediction(predictReachability(old, now, undefined, onlyMovesPorts));
   const states = [before, after].map((deployment) => copyState(deployment).withOptionalIc());
@@ -94,6 +108,7 @@ export function expectPredictionOfEveryPair(
   expect([old, now].map((deployment) => describeGroups(analyzeReachability(deployment).groups))).toEqual(
     states.map((state, i) => describeGroups(buildReachability(state, pairs, i).groups)),
   );
+  return pairs;
 }
 
 /** Returns one line for each path, so that the result does not depend on how the paths are grouped. */

@@ -1,6 +1,5 @@
 // Compares the analysis with a full trace of every pair. OVSDB_TEST_RULE_SETS sets the number of random hubs of each kind.
 import { describe, expect, test } from "vitest";
-import { analyzeReachability } from "#analysis/reachability/index";
 import {
   expectAssertionsOfEveryPair,
   expectPathsOfEveryPair,
@@ -34,10 +33,8 @@ test.each(Object.keys(RULES).map((rules, i) => [SEPARATED[(2 * i) % 3] ?? "tags"
   "the tenants that are separated by %s form one group, with %s",
   async (separation, rules) => {
     const deployment = await buildHub(separation, (n, i) => RULES[rules]?.(n, i) ?? {});
-    expect(describeTenantPaths(deployment)).toContainEqual(
-      expect.stringMatching(/^blocked .*r2-3,r2-4,r2-5$/),
-    );
-    expectPathsOfEveryPair(deployment);
+    const { groups } = expectPathsOfEveryPair(deployment);
+    expect(describeTenantPaths(groups)).toContainEqual(expect.stringMatching(/^blocked .*r2-3,r2-4,r2-5$/));
   },
 );
 
@@ -46,10 +43,10 @@ describe.each<Separation>(["mesh", ...sampleCases(SEPARATED)])("a hub with %s", 
 
   test.each(seeds)("and random rules %i has the results of tracing every pair", async (seed) => {
     const [before, after] = await generateHubStates(separation, seed);
-    expect(analyzeReachability(before).groups).not.toEqual([]);
-    expectPathsOfEveryPair(before);
+    const { groups, pairs } = expectPathsOfEveryPair(before);
+    expect(groups).not.toEqual([]);
     expectPathsOfEveryPair(after);
     expectPredictionOfEveryPair(before, after);
-    expectAssertionsOfEveryPair(before);
+    expectAssertionsOfEveryPair(before, pairs);
   });
 });

@@ -11,6 +11,7 @@ import {
   listUsageKeys,
 } from "#analysis/reachability/failover";
 import { getProbedPairs } from "#analysis/reachability/probed-paths";
+import type { ProbedPair } from "#analysis/reachability/probes/pair-results";
 import { getDomainLayout, predictChassisDependencies } from "#analysis/trace/possible-dependencies";
 import type { ChassisDependency, ChassisLocation } from "#analysis/trace/state/dependency-kinds";
 import { joinKey } from "#core/model/index";
@@ -19,7 +20,7 @@ import { runSteps } from "#core/util/steps";
 import { listRoutingDomains } from "#deployment/domains/routing-domains";
 import { listZoneTransitPorts } from "#deployment/ports/resolved-ports";
 import type { DeploymentState } from "#deployment/state/deployment-state";
-import { expectPredictionOfEveryPair, traceEveryPair } from "#test/harness/analysis/every-pair";
+import { expectPredictionOfEveryPair } from "#test/harness/analysis/every-pair";
 import { sampleCases } from "#test/harness/combinations";
 import { createRandom, pickRandom } from "#test/harness/random";
 import { addChassis } from "#test/unit/deployment/gateway-mutations";
@@ -54,8 +55,7 @@ async function generateDeployment(
 }
 
 /** Returns the verdict and the number of the paths that each port loses. */
-function traceLosses(before: DeploymentState, after: DeploymentState, moves: readonly PortFailover[]) {
-  const pairs = traceEveryPair([before, after]);
+function describeLosses(pairs: readonly ProbedPair[], moves: readonly PortFailover[]) {
   return moves.map(({ port }) => {
     const keys = [port.name, joinKey("az1", port.router?.name ?? "")];
     const lost = pairs
@@ -128,12 +128,12 @@ describe.each(SELECTED_HUBS)("a hub of size $size with $name", ({ layout, positi
       if (moves.length === 0) continue;
       const after = bindToStandbys(before, moves);
       const losses = runSteps(findFailoverLosses(before, moves));
+      const pairs = expectPredictionOfEveryPair(before, after, true);
       expect(
         moves
           .map((move) => losses.get(move))
           .map((loss) => loss && `${loss.pathCount} ${loss.cause.verdict}`),
-      ).toEqual(traceLosses(before, after, moves));
-      expectPredictionOfEveryPair(before, after, true);
+      ).toEqual(describeLosses(pairs, moves));
     }
     expectPredictedDependencies(before);
   });

@@ -409,13 +409,13 @@ function buildWithAssertion(first: Partial<HubRouter>, restriction = {}): Promis
 
 test("the tenants that a filter separates share one result", async () => {
   const state = await buildHub("allow lists", () => DEFAULT_ROUTE);
-  const blocked = listLocalPaths(state).filter(
-    ({ verdict, sources }) => verdict === "blocked" && sources[0]?.router === "r1-2",
-  );
+  const { groups } = expectPathsOfEveryPair(state);
+  const blocked = groups
+    .filter(isLocalPath)
+    .filter(({ verdict, sources }) => verdict === "blocked" && sources[0]?.router === "r1-2");
   expect(blocked.map(({ destinations }) => destinations.map(({ router }) => router))).toEqual([
     ["r1-3", "r1-4", "r1-5"],
   ]);
-  expectPathsOfEveryPair(state);
 });
 
 test.each(
@@ -424,6 +424,6 @@ test.each(
   ),
 )("a hub with %s and random rules %i has the local paths of tracing every pair", async (kind, seed) => {
   const [state] = await generateHubStates(kind, seed);
-  expect(listLocalPaths(state)).not.toEqual([]);
-  expectPathsOfEveryPair(state);
+  const { groups } = expectPathsOfEveryPair(state);
+  expect(groups.filter(isLocalPath)).not.toEqual([]);
 });

@@ -27,8 +27,8 @@ test.each<[string, number, Partial<HubRouter>]>([
   ["its own filter", 2, { options: { "ic-route-deny-adv": "10.4.2.0/24" } }],
 ])("a tenant that differs by %s is not part of the group", async (_, zone, change) => {
   const deployment = await buildHub("tags", (n, i) => (n === zone && i === 2 * zone ? change : {}));
-  expect(describeTenantPaths(deployment)).toContain("blocked r2-3,r2-5");
-  expectPathsOfEveryPair(deployment);
+  const { groups } = expectPathsOfEveryPair(deployment);
+  expect(describeTenantPaths(groups)).toContain("blocked r2-3,r2-5");
 });
 
 test("a tenant whose route another rule of the source rejects is not part of the group", async () => {
@@ -37,7 +37,8 @@ test("a tenant whose route another rule of the source rejects is not part of the
     "ic-route-deny-learn": "10.4.0.0/16",
   };
   const deployment = await buildHub("allow lists", (n, i) => (n === 1 && i === 2 ? { transitOptions } : {}));
-  expect(describeTenantPaths(deployment).filter((line) => line.startsWith("blocked"))).toEqual([
+  const { groups } = analyzeReachability(deployment);
+  expect(describeTenantPaths(groups).filter((line) => line.startsWith("blocked"))).toEqual([
     "blocked r1-3,r1-5",
     "blocked r1-4",
     "blocked r2-3,r2-5",

@@ -1,6 +1,5 @@
 /** Builds a hub of five tenants, and describes the paths of one of them. */
-import { analyzeReachability } from "#analysis/reachability/index";
-import type { DeploymentState } from "#deployment/state/deployment-state";
+import type { PathGroup } from "#analysis/paths/paths";
 import type { HubRouter } from "./hub-fixture.ts";
 import { buildHubFixture, convergeFixture } from "./hub-fixture.ts";
 import type { Separation } from "./random-hubs.ts";
@@ -21,9 +20,9 @@ export async function buildHub(separation: Separation, change: (n: number, i: nu
 }
 
 /** Lists the paths from tenant 2 in az1 to the networks of VMs, with one line for each group. */
-export function describeTenantPaths(deployment: DeploymentState): string[] {
-  return analyzeReachability(deployment)
-    .groups.filter(
+export function describeTenantPaths(groups: readonly PathGroup[]): string[] {
+  return groups
+    .filter(
       ({ sources: [from], destinations: [to] }) => from?.router === "r1-2" && to?.prefix.startsWith("10."),
     )
     .map(({ verdict, destinations }) => `${verdict} ${destinations.map(({ router }) => router)}`);
