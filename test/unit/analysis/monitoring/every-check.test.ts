@@ -7,6 +7,8 @@ import { buildMonitorDiagnosis } from "#analysis/monitoring/reports/monitor-diag
 import { countByVerdict } from "#analysis/paths/summary";
 import { getShownState } from "#analysis/status/health";
 import { buildDoctorResults } from "#commands/icctl/health/results";
+import { memoizeByIdentity } from "#core/model/index";
+import type { FixtureMutation } from "#test/harness/analysis/fixture-mutations";
 import { buildDeployment } from "#test/harness/analysis/fixture-mutations";
 import { sampleCases } from "#test/harness/combinations";
 import { expectJsonDefinition } from "#test/harness/json-output";
@@ -23,6 +25,11 @@ import {
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ["performance"] }));
 afterEach(() => void vi.useRealTimers());
+
+/** Returns the results of a direct read of all databases, which three tables expect. */
+const getDirectResults = memoizeByIdentity((mutate: FixtureMutation) =>
+  summarizeResults(diagnoseDirectly(buildDeployment(mutate))),
+);
 
 test.each(sampleCases(CASES, 8))(
   "the fault of $code gives the findings of doctor, and its repair clears them (case %$)",
@@ -43,10 +50,9 @@ test.each(sampleCases(CASES, 8))(
 test.each(sampleCases(CASES, 8))(
   "a new monitor has the states and findings of a direct read for $code (case %$)",
   ({ mutate }) => {
-    const deployment = buildDeployment(mutate);
-    const { report } = new Follower(deployment).advance(TIMEOUT_MS);
+    const { report } = new Follower(buildDeployment(mutate)).advance(TIMEOUT_MS);
     const served = buildMonitorDiagnosis(report);
-    expect(summarizeResults(served)).toEqual(summarizeResults(diagnoseDirectly(deployment)));
+    expect(summarizeResults(served)).toEqual(getDirectResults(mutate));
     const { status, doctor } = buildDoctorResults(served, [], true);
     expect(status.zones.map(getShownState)).toEqual(listZoneStates(report).map(getShownState));
     // The commands reject a response that violates a schema.
@@ -66,7 +72,7 @@ describe.each(["icNb", "icSb"] as const)("without %s", (database) => {
       const expected = summarizeResults(diagnoseDirectly(outage));
       expect(serve()).toEqual(expected);
       follower.change(deployment);
-      expect(serve()).toEqual(summarizeResults(diagnoseDirectly(deployment)));
+      expect(serve()).toEqual(getDirectResults(mutate));
       follower.change(outage);
       // The monitor also counts the paths that it has seen before the outage, as unknown.
       const omitUnknownPaths = ({ paths, ...results }: typeof expected) => ({

@@ -46,7 +46,7 @@ describe.each(["icNb", "icSb"] as const)("while %s is down", (database) => {
   test("the paths to a peer are still counted, and are not lost", () => {
     const { zones, ...ic } = buildTenantFixture(2).dumps;
     const dumps = { ...ic, zones: zones.slice(0, 1) };
-    const follower = new Follower().change(new DeploymentState(dumps)).advance(TIMEOUT_MS);
+    const follower = new Follower(new DeploymentState(dumps)).advance(TIMEOUT_MS);
     follower.change(new DeploymentState({ ...dumps, [database]: buildUnreachable(database) }));
     expect(follower.advance(TIMEOUT_MS).codes).toEqual([]);
     const counts = database === "icSb" ? { unknown: 2, peer: 0 } : { unknown: 0, peer: 2 };
@@ -80,18 +80,18 @@ describe.each(["icNb", "icSb"] as const)("while %s is down", (database) => {
     );
 
   test("a policy is evaluated only in the shard of its tenant, and its loss keeps its time after the outage", () => {
-    const healthy = buildMany(9);
+    const healthy = buildMany(5);
     const follower = new Follower(healthy).change(omitDatabases(healthy, database)).advance(TIMEOUT_MS);
     const observe = vi.spyOn(FindingConfirmer.prototype, "observeInSteps");
-    const blocked = buildMany(9, dropTraffic(9));
+    const blocked = buildMany(5, dropTraffic(5));
     follower.change(omitDatabases(blocked, database));
     const traced = observe.mock.calls.filter(([, checks]) => checks.includes(brokenPath));
     observe.mockRestore();
-    expect(traced.map(([{ scope }]) => scope?.selector.switches)).toEqual([["ts9"]]);
-    expect(listLostTransits(follower.advance(TIMEOUT_MS))).toEqual(["ts9 closed"]);
+    expect(traced.map(([{ scope }]) => scope?.selector.switches)).toEqual([["ts5"]]);
+    expect(listLostTransits(follower.advance(TIMEOUT_MS))).toEqual(["ts5 closed"]);
     const listTimes = () => follower.report.health.lostPaths.map(({ startedAt }) => startedAt);
     const times = listTimes();
-    expect(listLostTransits(follower.change(blocked))).toEqual(["ts9 closed"]);
+    expect(listLostTransits(follower.change(blocked))).toEqual(["ts5 closed"]);
     expect(listTimes()).toEqual(times);
   });
 

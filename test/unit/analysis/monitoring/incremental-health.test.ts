@@ -232,12 +232,12 @@ test("a mute hides a finding but no other finding of its check", () => {
   expect(follower.change(buildDeployment(disableOther)).advance(0).codes).toContain("IC0412 az1");
 });
 
-describe("a shared input of nine tenants", () => {
-  /** Three shards of tenants, the checks that count all domains, and the checks of servers. */
-  const ALL_SHARDS = 5;
+describe("a shared input of five tenants", () => {
+  /** Two shards of tenants, the checks that count all domains, and the checks of servers. */
+  const ALL_SHARDS = 4;
 
   function buildDumps(...mutations: FixtureMutation[]) {
-    const fixture = buildTenantFixture(9);
+    const fixture = buildTenantFixture(5);
     for (const mutate of mutations) mutate(fixture);
     return fixture.dumps;
   }
@@ -293,7 +293,7 @@ describe("a shared input of nine tenants", () => {
   test("a mute of a loss repeats no shard and no comparison", () => {
     const follower = new Follower(new DeploymentState(buildDumps()));
     follower
-      .change(new DeploymentState(buildDumps(dropTraffic(9))))
+      .change(new DeploymentState(buildDumps(dropTraffic(5))))
       .advance(TIMEOUT_MS)
       .advance(TIMEOUT_MS);
     const before = follower.incremental.evaluations;
@@ -312,7 +312,7 @@ describe("a shared input of nine tenants", () => {
     expect(setMutes(follower, buildMute(follower, "IC0112"))).toBe(ALL_SHARDS);
     expect(buildMonitorDiagnosis(follower.report).diagnosis.paths).toMatchObject({
       broken: 0,
-      reachable: 18,
+      reachable: 10,
     });
   });
 

@@ -1,5 +1,6 @@
 /** Tests when the monitor counts a changed loss as the same outage. */
 import { expect, test } from "vitest";
+import { getOrCreate } from "#core/util/maps";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { followChange } from "#test/harness/analysis/loss-agreement";
 import { addPolicy, addRoutedNetworks } from "../reachability/fixtures.ts";
@@ -18,11 +19,16 @@ const STATES = {
 type State = keyof typeof STATES;
 
 /** Returns the loss of the paths to `NETWORK` after the given states have followed a working one. */
-function findLoss(...states: State[]) {
+function followLoss(...states: State[]) {
   const toState = (state: State) => new DeploymentState(STATES[state]().dumps);
   const { lostPaths } = followChange(toState("working"), ...states.map(toState)).health;
   return lostPaths.find(({ destinations }) => destinations.some(({ prefix }) => prefix === NETWORK));
 }
+
+const losses = new Map<string, ReturnType<typeof followLoss>>();
+
+/** Memoizes `followLoss`, because most tests compare with the loss after the first state. */
+const findLoss = (...states: State[]) => getOrCreate(losses, states.join(), () => followLoss(...states));
 
 test.each<[State, State]>([
   ["closed", "removed"],

@@ -4,8 +4,10 @@ import { isDeepStrictEqual } from "node:util";
 import type { AnyRow, OvsSchema } from "ovsdb-client-ts";
 import { MemoryDatabase } from "ovsdb-client-ts";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import type { MutedDiagnosis } from "#analysis/doctor/index";
 import { buildMonitorDiagnosis } from "#analysis/monitoring/reports/monitor-diagnosis";
 import { SCHEMAS } from "#core/model/index";
+import { getOrCreate } from "#core/util/maps";
 import type { AnyRowSource, DeploymentRows } from "#deployment/state/deployment-state";
 import { DeploymentState, getTable } from "#deployment/state/deployment-state";
 import { RUNS_ALL_COMBINATIONS } from "#test/harness/combinations";
@@ -18,8 +20,8 @@ import { diagnoseDirectly, Follower, summarizeResults, TIMEOUT_MS } from "./foll
 beforeEach(() => void vi.useFakeTimers({ toFake: ["performance"] }));
 afterEach(() => void vi.useRealTimers());
 
-/** Two shards have four tenants each. The checks that count all domains are a further evaluation. */
-const TENANTS = 8;
+/** One shard has tenants 1 to 4, and another the rest. The checks that count all domains are a further evaluation. */
+const TENANTS = 6;
 const [NO_SHARD, ONE_SHARD, ALL_SHARDS] = [1, 2, 3];
 /** The next hop of tenant 2, and the address of its router. */
 const [NEXT_HOP, ROUTER_ADDRESS] = ["198.18.0.100", "198.18.0.2"];
@@ -42,7 +44,7 @@ type Ports = Readonly<Record<number, Port>>;
 
 const BASE: Ports = {
   2: { tenant: 2, address: ROUTER_ADDRESS },
-  6: { tenant: 6, address: "198.18.0.6" },
+  5: { tenant: 5, address: "198.18.0.5" },
   10: { address: "198.18.0.10", chassis: "gw1" },
 };
 
@@ -101,7 +103,7 @@ function buildDumps(ports: Ports) {
     .add("az1.nb", "Logical_Router_Static_Route", { _uuid: "outside", ...outside })
     .add("az2.nb", "Logical_Router_Static_Route", toAz1)
     .add("az2.nb", "Logical_Router_Static_Route", { ...toAz1, _uuid: "default", ip_prefix: "0.0.0.0/0" })
-    .set("az2.nb", "Logical_Router", "t6-lr2", { static_routes: ["t6-lr2", "default"] })
+    .set("az2.nb", "Logical_Router", "t5-lr2", { static_routes: ["t5-lr2", "default"] })
     .set("az2.nb", "Logical_Router", "t2-lr2", { static_routes: ["t2-lr2", "outside"] })
     .set("az1.nb", "NB_Global", "az1", { options: { "ic-route-blacklist": "198.18.0.0/15" } })
     .add("az1.nb", "Logical_Switch_Port", { name: "provider", type: "localnet", addresses: ["unknown"] })
@@ -135,6 +137,14 @@ function buildState(ports: Ports, earlier?: DeploymentState): DeploymentState {
   return new DeploymentState(dumps, shared);
 }
 
+function summarize(diagnosed: MutedDiagnosis) {
+  const { identities, paths } = summarizeResults(diagnosed);
+  return { identities, paths };
+}
+
+/** The results of direct reads, by the JSON of their ports. Many tests return to `BASE`. */
+const directResults = new Map<string, ReturnType<typeof summarize>>();
+
 /** Applies a change, compares the monitor with a direct read, and returns the number of evaluations. */
 function follow(follower: Follower, ports: Ports): number {
   const { deployment: earlier, evaluations } = follower.report;
@@ -144,13 +154,10 @@ function follow(follower: Follower, ports: Ports): number {
   const served = buildMonitorDiagnosis(report);
   // Only a monitor has the earlier state that shows a lost path.
   const findings = served.diagnosis.findings.filter(({ code }) => code !== "IC0655");
-  const direct = diagnoseDirectly(deployment);
-  const summarize = (diagnosed: typeof served) => {
-    const { identities, paths } = summarizeResults(diagnosed);
-    return { identities, paths };
-  };
+  const key = JSON.stringify(ports);
+  const direct = getOrCreate(directResults, key, () => summarize(diagnoseDirectly(deployment)));
   const diagnosis = { ...served.diagnosis, findings };
-  expect(summarize({ ...served, diagnosis }), JSON.stringify(ports)).toEqual(summarize(direct));
+  expect(summarize({ ...served, diagnosis }), key).toEqual(direct);
   return count;
 }
 
@@ -159,10 +166,10 @@ const startFollower = () => new Follower(buildState(BASE)).advance(TIMEOUT_MS);
 test.each<[title: string, evaluations: number, port: Port]>([
   ["a VM with an unused address", NO_SHARD, { address: UNUSED }],
   ["a VM on the chassis of another VM", NO_SHARD, { address: UNUSED, chassis: "gw1" }],
-  ["the binding of a deleted router port", NO_SHARD, { tenant: 7, isDeleted: true }],
+  ["the binding of a deleted router port", NO_SHARD, { tenant: 6, isDeleted: true }],
   ["a VM with a next hop", ONE_SHARD, { address: NEXT_HOP }],
   ["a VM with a router's address", ONE_SHARD, { address: ROUTER_ADDRESS }],
-  ["a router with an unused address", ONE_SHARD, { tenant: 7, address: UNUSED }],
+  ["a router with an unused address", ONE_SHARD, { tenant: 6, address: UNUSED }],
   ["a VM on a further chassis", ALL_SHARDS, { address: UNUSED, chassis: "hv1" }],
   ["a VM with the address unknown", ALL_SHARDS, { address: UNUSED, isUnknown: true }],
 ])("adding and removing %s each take %i evaluations", (_, evaluations, port) => {
@@ -178,19 +185,19 @@ test.each<[title: string, port: Port]>([
   ["NAT address", { address: UNUSED, nat: NEXT_HOP }],
   ["VIP", { address: UNUSED, vip: NEXT_HOP }],
 ])("a new router whose %s is a next hop in another shard evaluates that shard too", (_, port) => {
-  expect(follow(startFollower(), { ...BASE, 7: { tenant: 7, ...port } })).toBeGreaterThanOrEqual(ALL_SHARDS);
+  expect(follow(startFollower(), { ...BASE, 6: { tenant: 6, ...port } })).toBeGreaterThanOrEqual(ALL_SHARDS);
 });
 
 test("a router that changes its address to a next hop in another shard evaluates that shard too", () => {
   // Only the router port changes, which the other shard has read through the shared index of the switch.
-  expect(follow(startFollower(), { ...BASE, 6: { tenant: 6, address: NEXT_HOP } })).toBeGreaterThanOrEqual(
+  expect(follow(startFollower(), { ...BASE, 5: { tenant: 5, address: NEXT_HOP } })).toBeGreaterThanOrEqual(
     ALL_SHARDS,
   );
 });
 
 test("a new router with the address unknown evaluates all shards", () => {
-  const port = { tenant: 7, address: UNUSED, isUnknown: true };
-  expect(follow(startFollower(), { ...BASE, 7: port })).toBe(ALL_SHARDS);
+  const port = { tenant: 6, address: UNUSED, isUnknown: true };
+  expect(follow(startFollower(), { ...BASE, 6: port })).toBe(ALL_SHARDS);
 });
 
 test("the first VM on the switch evaluates all shards", () => {
@@ -201,7 +208,7 @@ test("the first VM on the switch evaluates all shards", () => {
 test("two routers in different shards with one external address are reported, until one is removed", () => {
   const follower = startFollower();
   const before = follower.codes;
-  follow(follower, { ...BASE, 7: { tenant: 7, address: ROUTER_ADDRESS } });
+  follow(follower, { ...BASE, 6: { tenant: 6, address: ROUTER_ADDRESS } });
   expect(follower.codes).not.toEqual(before);
   follow(follower, BASE);
   expect(follower.codes).toEqual(before);
@@ -216,7 +223,7 @@ test.each(SEQUENCES)("a monitor and a direct read agree after random changes of 
   const follower = startFollower();
   const ports: Record<number, Port> = { ...BASE };
   for (let step = 0; step < 25; step++) {
-    const id = pick(3, 7, 10, 11, 12);
+    const id = pick(3, 6, 10, 11, 12);
     const rare = pick<Port>({}, {}, {}, {}, {}, { isUnknown: true }, { isDeleted: true });
     const details =
       id <= TENANTS

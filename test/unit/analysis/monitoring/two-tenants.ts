@@ -65,7 +65,7 @@ export function listFaults({ report }: Follower): string[] {
 
 /** Follows two working tenants until a change has lasted for the timeout. */
 export function followLoss(...mutations: FixtureMutation[]): Follower {
-  const follower = new Follower().change(buildTenants()).advance(TIMEOUT_MS);
+  const follower = new Follower(buildTenants()).advance(TIMEOUT_MS);
   return follower
     .change(buildTenants(...mutations))
     .advance(TIMEOUT_MS)
