@@ -27,8 +27,10 @@ const toState = ({ dumps }: DeploymentFixture) => new DeploymentState(dumps);
 
 function findLosses(now: DeploymentFixture, before = createDeploymentWithVms()) {
   const checks = DOCTOR_CHECKS.filter(({ name }) => name === "path-lost" || name === "port-group-changed");
-  expect(listLossDisagreements(toState(before), toState(now))).toEqual([]);
-  return runChecks(toState(now), checks, { baseline: toState(before) });
+  const [baseline, current] = [toState(before), toState(now)];
+  const report = runChecks(current, checks, { baseline });
+  expect(listLossDisagreements(baseline, current)).toEqual([]);
+  return report;
 }
 
 const NO_LOSS = { findings: [], skipped: [] };

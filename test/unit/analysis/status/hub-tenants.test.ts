@@ -1,5 +1,5 @@
 // Tests against which tenants of a hub a fault counts, and what a selection of one tenant shows.
-import { afterEach, describe, expect, test, vi } from "vitest";
+import { afterEach, beforeAll, describe, expect, test, vi } from "vitest";
 import { buildMonitorDiagnosis } from "#analysis/monitoring/reports/monitor-diagnosis";
 import { listStateFaults } from "#analysis/monitoring/reports/state-faults";
 import { summarizeTenantReach } from "#analysis/paths/tenant-reach";
@@ -49,6 +49,15 @@ const assert = (from: string, to: string, columns: object) => (fixture: Deployme
     },
   });
 
+const SELECTIONS = ["ts-red", "ts-blue", "hub/gold", "hub"];
+
+let healthy: DeploymentState;
+/** The selections from `healthy`, by name. The cases share them, because a state caches its route explanations. */
+let baselines: ReadonlyMap<string, DeploymentState>;
+beforeAll(async () => {
+  healthy = await buildPlannedDeployment(PLAN);
+  baselines = new Map(SELECTIONS.map((name) => [name, selectDomains(healthy, { switches: [name] })]));
+});
 afterEach(() => void vi.useRealTimers());
 
 describe.each<
@@ -87,22 +96,20 @@ describe.each<
   ],
 ])("%s", (_title, plan, mutate, faulty, alerts) => {
   const isFaulty = (name: string) => faulty.includes(name);
+  let all: DeploymentState;
+  beforeAll(async () => {
+    all = await buildPlannedDeployment(plan, mutate);
+  });
 
-  test(`counts against ${faulty} since a baseline`, async () => {
-    const [baseline, all] = [await buildPlannedDeployment(PLAN), await buildPlannedDeployment(plan, mutate)];
-    expect(listFaulty(computeStatus(all, { baseline }))).toEqual(faulty);
-    for (const name of ["ts-red", "ts-blue", "hub/gold", "hub"]) {
-      const [now, before] = [
-        selectDomains(all, { switches: [name] }),
-        selectDomains(baseline, { switches: [name] }),
-      ];
-      const { state } = computeStatus(now, { baseline: before });
+  test(`counts against ${faulty} since a baseline`, () => {
+    expect(listFaulty(computeStatus(all, { baseline: healthy }))).toEqual(faulty);
+    for (const [name, baseline] of baselines) {
+      const { state } = computeStatus(selectDomains(all, { switches: [name] }), { baseline });
       expect(state, name).toBe(isFaulty(name) || name === "hub" ? "failed" : "healthy");
     }
   });
 
-  test(`raises alerts for ${alerts}`, async () => {
-    const [healthy, all] = [await buildPlannedDeployment(PLAN), await buildPlannedDeployment(plan, mutate)];
+  test(`raises alerts for ${alerts}`, () => {
     vi.useFakeTimers({ toFake: ["performance"] });
     const { report } = new Follower(healthy).change(all).advance(TIMEOUT_MS);
     expect([...new Set(listStateFaults(report).map(({ tenant }) => tenant))].sort()).toEqual(alerts);
@@ -127,10 +134,9 @@ test("a fault of the service shows each tenant only its own paths", async () => 
   expect(JSON.stringify(findings)).not.toMatch(/blue|gold/);
 });
 
-test("a selection rejects an unknown tenant, and accepts a router", async () => {
-  const all = await buildPlannedDeployment(PLAN);
-  expect(() => selectDomains(all, { switches: ["hub/teal"] })).toThrow(/hub\/teal/);
-  const { transits, zones } = computeStatus(selectDomains(all, { switches: ["az1/gold1"] }));
+test("a selection rejects an unknown tenant, and accepts a router", () => {
+  expect(() => selectDomains(healthy, { switches: ["hub/teal"] })).toThrow(/hub\/teal/);
+  const { transits, zones } = computeStatus(selectDomains(healthy, { switches: ["az1/gold1"] }));
   expect(zones[1]?.text).toBe("1 gateway, 1 port, 1 route advertised, 1 learned");
   expect(transits.map(({ name }) => name)).toEqual(["hub", "hub/az2/svc", "hub/gold"]);
 });
@@ -145,8 +151,8 @@ test("a selection omits the paths between two partners of its tenant", async () 
   expect(pairs).not.toContain("blue2 svc");
 });
 
-test("a tenant in an unreadable zone is neither reported as isolated nor as misspelled", async () => {
-  const { dumps, rows } = await buildPlannedDeployment(PLAN);
+test("a tenant in an unreadable zone is neither reported as isolated nor as misspelled", () => {
+  const { dumps, rows } = healthy;
   const away = { nb: buildUnreachable("nb"), sb: buildUnreachable("sb") };
   const zones = dumps.zones.map((zone, i) => (i === 0 ? { ...zone, ...away } : zone));
   const all = new DeploymentState({ ...dumps, zones }, rows);
@@ -186,7 +192,7 @@ test.each<[string, Partial<DeploymentPlan>]>([
 
 test("the monitor follows a change of an owner, and of the mark of a hub", async () => {
   const states = [
-    await buildPlannedDeployment(PLAN),
+    healthy,
     await buildPlannedDeployment(PLAN, (fixture) =>
       fixture.set("az1.nb", "Logical_Switch_Port", "hub-gold1", { external_ids: { "ovn-ic-apply": "teal" } }),
     ),

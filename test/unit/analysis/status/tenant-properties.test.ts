@@ -1,5 +1,5 @@
 // Tests on random deployments that tenants are independent, and that all selections agree with the whole.
-import { describe, expect, test } from "vitest";
+import { beforeAll, describe, expect, test } from "vitest";
 import { DOCTOR_CHECKS, runChecks } from "#analysis/doctor/index";
 import { listRoutes } from "#analysis/explain/index";
 import { mayWork } from "#analysis/paths/total-loss";
@@ -110,18 +110,27 @@ describe.each(Array.from({ length: ROUNDS }, (_, i) => SEED + i))("with the seed
     TENANT_FAULTS.filter((own) => own !== "open-filter"),
   );
 
+  let healthy: DeploymentState;
+  /** The results for tenant `a` while all tenants are healthy. */
+  let observed: ReturnType<typeof observe>;
+  let healthyStates: ReturnType<typeof getStates>;
+  const getStates = (all: DeploymentState) =>
+    computeStatus(all, { baseline: healthy }).transits.filter(({ name }) => name.includes(a.name));
+  beforeAll(async () => {
+    healthy = await buildPlannedDeployment(plan);
+    observed = observe(healthy, getSelector(a));
+    healthyStates = getStates(healthy);
+  });
+
   test.each<[string, DeploymentPlan]>([
     ["removing", replaceB()],
     [`breaking (${fault})`, replaceB({ ...b, fault })],
     ["readdressing", replaceB({ ...b, octet: a.octet + 1, hubOctet: 77 })],
   ])("%s another tenant changes no answer", async (_title, changed) => {
-    const [before, after] = [await buildPlannedDeployment(plan), await buildPlannedDeployment(changed)];
-    const expected = observe(before, getSelector(a));
-    expect(expected.status.state, JSON.stringify(plan)).toBe("healthy");
-    expect(observe(after, getSelector(a), before), JSON.stringify(plan)).toEqual(expected);
-    const getStates = (all: DeploymentState) =>
-      computeStatus(all, { baseline: before }).transits.filter(({ name }) => name.includes(a.name));
-    expect(getStates(after), JSON.stringify(plan)).toEqual(getStates(before));
+    const after = await buildPlannedDeployment(changed);
+    expect(observed.status.state, JSON.stringify(plan)).toBe("healthy");
+    expect(observe(after, getSelector(a), healthy), JSON.stringify(plan)).toEqual(observed);
+    expect(getStates(after), JSON.stringify(plan)).toEqual(healthyStates);
   });
 
   // Only the rows of `b`, which is alone in its routing domain, show a failover.
@@ -160,8 +169,7 @@ describe.each(Array.from({ length: ROUNDS }, (_, i) => SEED + i))("with the seed
     }
   });
 
-  test("the paths of an unreadable zone stay in the counts of each tenant", async () => {
-    const all = await buildPlannedDeployment(plan);
+  test("the paths of an unreadable zone stay in the counts of each tenant", () => {
     const count = (deployment: DeploymentState) => {
       const groups = listSelectedPaths(deployment).filter(mayWork);
       return groups.flatMap(({ sources, destinations }) =>
@@ -170,32 +178,31 @@ describe.each(Array.from({ length: ROUNDS }, (_, i) => SEED + i))("with the seed
         ),
       );
     };
-    for (const zone of all.zones.keys())
-      expect(count(omitNb(all, zone)), JSON.stringify([zone, plan])).toEqual(
-        expect.arrayContaining(count(all)),
+    for (const zone of healthy.zones.keys())
+      expect(count(omitNb(healthy, zone)), JSON.stringify([zone, plan])).toEqual(
+        expect.arrayContaining(count(healthy)),
       );
   });
 
-  test("every command selects the same routers for a router, and for the name of its tenant", async () => {
-    const all = await buildPlannedDeployment(plan);
+  test("every command selects the same routers for a router, and for the name of its tenant", () => {
     const own = listPlannedRouters(a).map((name) => name.slice("azN/".length));
     const expected = [...own, ...(a.uses === "private" ? [] : [SERVICE])].sort();
-    const names = computeStatus(all).transits.flatMap(({ name }) => (name.includes(a.name) ? name : []));
+    const names = computeStatus(healthy).transits.flatMap(({ name }) => (name.includes(a.name) ? name : []));
     const selectors = [
       ...listPlannedRouters(a).map((name) => ({ routers: [name] })),
       ...names.map((name) => ({ switches: [name] })),
     ];
     expect(names).not.toEqual([]);
     for (const selector of selectors as DomainSelector[]) {
-      const deployment = selectDomains(all, selector);
+      const deployment = selectDomains(healthy, selector);
       const watched = new DomainMembers(selector.switches, selector.routers);
-      watched.update(all);
+      watched.update(healthy);
       const results = {
         paths: listSelectedPaths(deployment).map(({ sources, destinations }) => [sources, destinations]),
         routes: listRoutes(deployment),
         gateways: listGateways(deployment).ports,
         topology: buildTopology(deployment, runChecks(deployment, DOCTOR_CHECKS)),
-        watch: [...all.loadedZones].flatMap(([zone, { view }]) =>
+        watch: [...healthy.loadedZones].flatMap(([zone, { view }]) =>
           [...view.nb.Logical_Router].flatMap(({ name }) => (watched.hasRouter(zone, name) ? name : [])),
         ),
       };
@@ -204,13 +211,13 @@ describe.each(Array.from({ length: ROUNDS }, (_, i) => SEED + i))("with the seed
         expect(listMentioned(result), `${command} ${context}`).toEqual(expected);
       expect(
         listMentioned(
-          Object.values(exportManifest(all, selector).zones ?? {}).map((zone) =>
+          Object.values(exportManifest(healthy, selector).zones ?? {}).map((zone) =>
             Object.keys(zone?.routers ?? {}),
           ),
         ),
         context,
       ).toEqual(own.toSorted());
-      expect(observe(all, selector).status, context).toEqual(observe(all, getSelector(a)).status);
+      expect(observe(healthy, selector).status, context).toEqual(observed.status);
     }
   });
 });
