@@ -109,6 +109,9 @@ function definePackageProject() {
 /** The files that take minutes although their directory runs late. Started last, they would leave a core idle. */
 const STARTED_FIRST = /\/(docs\/(status-)?examples|package\/npm-pack)\.test\.ts$/;
 
+/** Counting calls discards a worker's optimized code and visits its whole heap, which costs least in a new worker. */
+const countsCalls = (file: string) => readFileSync(file, "utf8").includes("analysis/call-counts");
+
 /**
  * Runs slow directories first, so that no CPU core is idle at the end of the run. Within a directory, files run in
  * name order. Sorting by size would run all the short files at the same time and waste CPU, because those
@@ -116,20 +119,19 @@ const STARTED_FIRST = /\/(docs\/(status-)?examples|package\/npm-pack)\.test\.ts$
  */
 class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]) {
-    const directories = [
-      "packages",
-      "test/oracle",
-      "test/e2e",
-      "test/faults",
-      "test/integration",
-      "test/unit/operations",
-      "test/unit",
+    const isIn = (directory: string) => (file: string) =>
+      file.startsWith(join(import.meta.dirname, directory, "/"));
+    // A worker is reused only if the next file has the same project, so the unit tests stay together.
+    const groups = [
+      (file: string) => STARTED_FIRST.test(file),
+      ...["test/package", "packages", "test/oracle", "test/e2e", "test/faults", "test/integration"].map(isIn),
+      countsCalls,
+      ...["test/unit/operations", "test/unit"].map(isIn),
     ];
-    const place = ({ project, moduleId }: TestSpecification) =>
-      STARTED_FIRST.test(moduleId)
-        ? -1
-        : directories.findIndex((directory) => moduleId.startsWith(`${project.config.root}/${directory}/`));
-    return files.toSorted((a, b) => place(a) - place(b) || (a.moduleId < b.moduleId ? -1 : 1));
+    return files
+      .map((file) => ({ file, place: groups.findIndex((isMember) => isMember(file.moduleId)) }))
+      .sort((a, b) => a.place - b.place || (a.file.moduleId < b.file.moduleId ? -1 : 1))
+      .map(({ file }) => file);
   }
 }
 
