@@ -67,14 +67,14 @@ function listMonitoredNames(replica: Replica): [ports: string[], gateways: strin
   return [listMacBindingPorts(sb), gateways.sort()];
 }
 
-/** Applies limits to the result of `Replica.setConditions`. */
+/** Applies limits to the result of `Replica.setConditions`. Without a request, there is nothing to wait for. */
 export function waitForConditions(
   acknowledged: Promise<void> | undefined,
   limits: WaitOptions,
 ): Promise<void> {
   return waitFor(limits, {
     listen: (resolve, reject) => {
-      acknowledged?.then(resolve, reject);
+      Promise.resolve(acknowledged).then(resolve, reject);
       return () => {};
     },
     timeoutMessage: () => "no reply to a change of the monitor conditions",

@@ -20,8 +20,8 @@ async function serve(schema: OvsSchema, ...rows: JsonValue[]): Promise<string> {
   return server.remote;
 }
 
-/** Starts the SB and the Open vSwitch database of gw1, whose router is active on ts1. The switch has no remote port. */
-async function startGateway(): Promise<void> {
+/** Starts the SB and the Open vSwitch database of gw1, whose router is attached to ts1. The switch has no remote port. */
+async function startGateway({ isActive = true } = {}): Promise<void> {
   const sb = await serve(
     SCHEMAS.sb,
     insert("Encap", "encap", { type: "geneve", ip: "192.0.2.1", chassis_name: "gw1" }),
@@ -36,7 +36,7 @@ async function startGateway(): Promise<void> {
         ...port,
         type: "l3gateway",
         tunnel_key: 1,
-        chassis: namedUuid("gw1"),
+        ...(isActive && { chassis: namedUuid("gw1") }),
       }),
     ),
   );
@@ -55,4 +55,12 @@ test("an unknown zone is rejected with another code than a zone that has no remo
     pingRemoteGateways({ remotes, tls: {} }, { timeout: WAIT_TIMEOUT_MS, zones: [zone] });
   await expect(ping("az9")).rejects.toMatchObject({ code: "unknown-zone" });
   await expect(ping("az2")).rejects.toMatchObject({ code: "failed-precondition" });
+});
+
+test("a zone in which no router port is bound has nothing to test, and its SB is not reported as unreachable", async () => {
+  await startGateway({ isActive: false });
+  const remotes = await serve(SCHEMAS.icSb);
+  await expect(pingRemoteGateways({ remotes, tls: {} }, { timeout: WAIT_TIMEOUT_MS })).rejects.toMatchObject({
+    code: "failed-precondition",
+  });
 });
