@@ -67,6 +67,21 @@ test.for<[string, Change]>([
   ["a disabled link", setColumns("Logical_Switch_Port", "sK", { enabled: false })],
   ["a disabled router port", setColumns("Logical_Router_Port", "pK", { enabled: false })],
   [
+    "a QoS mark that the userspace datapath may drop",
+    (fixture, k) =>
+      fixture
+        .set("az2.sb", "Chassis", "gw2", {
+          other_config: { "is-interconn": "true", "datapath-type": "netdev" },
+        })
+        .add("az2.nb", "QoS", {
+          _uuid: `mark${k}`,
+          direction: "from-lport",
+          match: "ip4",
+          action: { mark: 1 },
+        })
+        .set("az2.nb", "Logical_Switch", `r2-1-s${k}`, { qos_rules: [`mark${k}`] }),
+  ],
+  [
     "an option that is not simulated",
     setColumns("Logical_Router_Port", "pK", { options: { "requested-encap-ip": "192.0.2.9" } }),
   ],

@@ -276,6 +276,14 @@ test.each([
   ]);
 });
 
+test.each([
+  [["aa:aa:aa:aa:aa:02 169.254.100.2/24"], ["az1"]],
+  [["unknown"], []],
+])("a request from a peer's port with the addresses %j has a microflow in %j", (addresses, zones) => {
+  const { forward } = trace([PEER, setNb(1, "Logical_Switch_Port", "ts1-az2", { addresses })], FROM_PEER);
+  expect(forward.paths.map(({ segments }) => segments.map(({ zone }) => zone))).toEqual([zones]);
+});
+
 /** Connects the switches to the transit router tr1 instead of the zones' routers. */
 const TRANSIT_ROUTER = combine(
   ...([1, 2] as const).flatMap((n) => {

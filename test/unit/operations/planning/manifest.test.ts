@@ -117,6 +117,7 @@ async function listReplaced(
 test.each<[string, ...Parameters<typeof listReplaced>]>([
   ["another switch and router", IN_BOTH_ZONES, COPY],
   ["another router on a switch that it does not own", ON_TS1, { zones: { az1: attach("blue", "ts1") } }],
+  ["a switch that it does not own", IN_BOTH_ZONES, { transit_switches: { ts1: null } }],
   ["another switch, in one of two zones", IN_BOTH_ZONES, COPY, { zones: ["az1"] }],
   ["a new port of a peer", ON_TS1, { zones: { az2: attach("blue", "ts1") } }, { zones: ["az1"] }, true],
 ])("a prune is refused if the manifest lists only %s", async (_, ...change) => {

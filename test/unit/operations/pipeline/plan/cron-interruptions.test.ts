@@ -1,11 +1,13 @@
 /** Tests which requests may interrupt the traffic of a zone that runs from cron without a waiver. */
 
 import { expect, test } from "vitest";
+import { analyzeReachability } from "#analysis/reachability/index";
 import type { DatabaseEdit } from "#core/model/tables/database-edit";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { planChange } from "#operations/pipeline/index";
 import type { ChangeRequest } from "#operations/pipeline/plan/change";
 import { findCronInterruptions } from "#operations/pipeline/plan/cron-interruptions";
+import type { PathImpact } from "#operations/pipeline/plan/path-effects";
 import type { Probed } from "#operations/pipeline/plan/probe-components";
 import { buildTenantFixture } from "#test/unit/analysis/doctor/tenant-fixture";
 
@@ -52,5 +54,17 @@ test.each<[string, string, Partial<ChangeRequest>, object]>([
   const state = new DeploymentState(buildTenantFixture(1).dumps);
   const request = { edits: [RENUMBER], ...properties };
   const plan = await planChange(state, { edits: request.edits });
+  expect(await findCronInterruptions(state, null, plan, request, [CRON_JOB])).toMatchObject(expected);
+});
+
+test.each<[PathImpact["effect"], object]>([
+  ["moved", REFUSED],
+  ["redundancy-lost", WARNED],
+  ["lost", { errors: [], warnings: [] }],
+])("the lasting effect %s on the same paths gives %j for their interruption", async (effect, expected) => {
+  const state = new DeploymentState(buildTenantFixture(1).dumps);
+  const request = { edits: [RENUMBER] };
+  const paths = [{ effect, text: "", sets: analyzeReachability(state).groups }];
+  const plan = { ...(await planChange(state, request)), paths };
   expect(await findCronInterruptions(state, null, plan, request, [CRON_JOB])).toMatchObject(expected);
 });
