@@ -14,3 +14,9 @@ test("the fast tier omits no unit test and no test of the client, and the tiers 
   expect(omitted.filter((file) => /^(test\/unit|packages)\//.test(file) || fast.includes(file))).toEqual([]);
   expect(fast).toContain("test/unit/operations/pipeline/plan/joins.test.ts");
 });
+
+test("a single file of the fast tier runs there without the rest of its directory", () => {
+  const omitted = listFilesOutsideTier("fast").filter((file) => file.startsWith("test/oracle/core/sync/"));
+  expect(omitted).not.toContain("test/oracle/core/sync/mixed-zones.test.ts");
+  expect(omitted).not.toEqual([]);
+});
