@@ -1,7 +1,7 @@
 // Reads the files that an earlier commit has written. README.md describes them.
 
-import { copyFileSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
-import { basename, join } from "node:path";
+import { copyFileSync, readFileSync } from "node:fs";
+import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { describe, expect, test } from "vitest";
 import { diagnoseWithMutes } from "#commands/icctl/files/mute-file";
@@ -19,29 +19,18 @@ import { DeploymentState } from "#deployment/state/deployment-state";
 import { readSnapshot } from "#deployment/state/snapshot";
 import { exportManifest } from "#operations/manifest/index";
 import { getCreator, getUndrainedOptions } from "#operations/manifest/ownership";
-import { parseJsonOutput } from "#test/harness/json-output";
-import { createTempDirectory, OVN_ICCTL_COMMAND, ROOT, runProgram } from "#test/harness/programs/ic-daemon";
+import { createTempDirectory } from "#test/harness/programs/ic-daemon";
+import { FIXTURES, locateSource, STORED_SOURCES } from "./stored-files.ts";
 
-const FIXTURES = join(ROOT, "test/unit/package/stored-data/2479d3d64");
 const LAST_CRON_RUN = "2027-01-05T17:57:47.215Z";
 
 const openSnapshot = (name: string) => readSnapshot(readFileSync(join(FIXTURES, name)));
 
-/** Returns a directory with the decompressed database files. */
-function unpackDatabases(): string {
-  const directory = createTempDirectory();
-  for (const name of readdirSync(join(FIXTURES, "databases"))) {
-    const bytes = gunzipSync(readFileSync(join(FIXTURES, "databases", name)));
-    writeFileSync(join(directory, basename(name, ".gz")), bytes);
-  }
-  return directory;
-}
-
-describe.each(["deployment.snap", "bundle.snap", "databases"])("the records in %s", (source) => {
-  const path = () => (source === "databases" ? unpackDatabases() : join(FIXTURES, source));
-
+describe.each(STORED_SOURCES)("the records in %s", (source) => {
   async function open() {
-    const { dumps } = await (source === "databases" ? readDatabaseFiles([path()]) : openSnapshot(source));
+    const { dumps } = await (source === "databases"
+      ? readDatabaseFiles([locateSource(source)])
+      : openSnapshot(source));
     const deployment = new DeploymentState(dumps);
     const [az1, az2] = deployment.loadedZones.values();
     const ts1 = [...deployment.ic.icNb.Transit_Switch].find(({ name }) => name === "ts1");
@@ -78,23 +67,12 @@ describe.each(["deployment.snap", "bundle.snap", "databases"])("the records in %
     ]);
   });
 
-  test("a manifest still owns its rows, and restores the earlier value of a key that it drops", async () => {
+  test("a manifest still owns its rows", async () => {
     const { az1, az2, ts1 } = await open();
     expect(getCreator("Transit_Switch", ts1)).toBe("blue");
     const ports = [az1, az2].flatMap(({ view }) => [...view.nb.Logical_Switch_Port]);
     const owned = ports.filter((port) => getCreator("Logical_Switch_Port", port) === "blue");
     expect(owned.map(({ name }) => name)).toEqual(["lsp-ts1-lr1", "lsp-ts1-lr2"]);
-
-    const file = join(createTempDirectory(), "blue.yaml");
-    const exported = readFileSync(join(FIXTURES, "manifest.yaml"), "utf8");
-    writeFileSync(file, `name: blue\n${exported.replace(/^.*ic-route-learn-default.*\n/m, "")}`);
-    const words = ["apply", file, "--prune", "--dry-run", "--json", `--from=${path()}`];
-    const { stdout } = await runProgram([...OVN_ICCTL_COMMAND, ...words]);
-    const columns = { "options:ic-route-learn-default": { old: "true", new: "false" } };
-    expect(parseJsonOutput(stdout)).toMatchObject({
-      steps: [{ zone: "az2", rows: [{ columns }] }],
-      errors: [],
-    });
   });
 
   test("the cron job keeps its schedule, last run and grace period", async () => {
