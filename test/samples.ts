@@ -1,6 +1,6 @@
 /** Selects the cases that a run takes from a sampled table. Tests use `sampleCases` in `harness/combinations.ts`. */
 import { spawnSync } from "node:child_process";
-import { dirname, resolve } from "node:path";
+import { dirname, relative } from "node:path";
 
 /** The number of leading digits of a commit ID that select a sample. */
 const SAMPLE_DIGITS = 8;
@@ -29,13 +29,17 @@ function readCommit(root: string): string | undefined {
   return status === 0 ? stdout : undefined;
 }
 
-/** Checks whether one of vitest's filters selects a file itself, rather than a directory that contains it. */
+/**
+ * Checks whether one of vitest's filters selects a file itself, rather than a directory that contains it.
+ *
+ * @param file the path from the repository's root, which is the working directory
+ */
 export function isNamedFile(file: string, filters: readonly string[]): boolean {
   return filters.some((filter) => {
     // A filter is a path or a part of one, in any case, and can end with a line number.
     const text = filter.replace(/:\d+$/, "");
     const selects = (path: string) =>
-      [text, resolve(text)].some((part) => path.toLowerCase().includes(part.toLowerCase()));
+      [text, relative(".", text)].some((part) => path.toLowerCase().includes(part.toLowerCase()));
     return selects(file) && !selects(`${dirname(file)}/`);
   });
 }

@@ -38,7 +38,11 @@ export default class OutcomeReporter {
     for (const module of modules) {
       const { relativeModuleId: file, children } = module;
       const errors = [module, ...children.allSuites()].flatMap((suite) => suite.errors());
-      if (errors.length > 0) failures.push(describe(file, errors));
+      const { sample } = module.meta();
+      if (errors.length > 0)
+        failures.push(
+          describe(sample === undefined ? file : `${file} [OVSDB_TEST_SAMPLE=${sample}]`, errors),
+        );
       for (const test of children.allTests("failed")) {
         failures.push(describe(`${file}: ${test.fullName}`, test.result().errors));
       }

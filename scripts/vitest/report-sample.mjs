@@ -1,11 +1,11 @@
-// Names the sample in each failure of a file that runs a sampled table, because the next commit runs other cases.
+// Names the sample in each failed test of a file that runs one, because the next commit can run other cases.
+// outcome-reporter.mjs names it for the failures outside of tests.
 import { beforeEach } from "vitest";
-import { runsSample } from "../../test/harness/combinations.ts";
 
 beforeEach(({ onTestFailed }) => {
   onTestFailed(({ task }) => {
-    if (!runsSample()) return;
-    for (const error of task.result.errors)
-      error.message = `[OVSDB_TEST_SAMPLE=${process.env.OVSDB_TEST_SAMPLE}] ${error.message}`;
+    const { sample } = task.file.meta;
+    if (sample === undefined) return;
+    for (const error of task.result.errors) error.message = `[OVSDB_TEST_SAMPLE=${sample}] ${error.message}`;
   });
 });

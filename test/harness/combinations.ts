@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import { expect } from "vitest";
+import { TestRunner } from "vitest";
 import { isNamedFile, selectSample } from "../samples.ts";
 
 /**
@@ -9,9 +9,12 @@ import { isNamedFile, selectSample } from "../samples.ts";
  */
 export const RUNS_ALL_COMBINATIONS = process.env.OVSDB_TEST_ALL_COMBINATIONS === "1";
 
-const sampledFiles = new Set<string>();
-
-const getTestFile = () => expect.getState().testPath ?? "";
+declare module "vitest" {
+  interface TaskMeta {
+    /** The sample that a test file runs. The reports of its failures name it. */
+    sample?: string;
+  }
+}
 
 /**
  * Returns one in `interval` cases, which the commit selects. Returns all cases in `npm run test:long`, and if the
@@ -21,19 +24,15 @@ const getTestFile = () => expect.getState().testPath ?? "";
  * @param offset gives calls with the same interval different samples
  */
 export function sampleCases<T>(cases: readonly T[], interval = 4, offset = 0): T[] {
+  const { file } = TestRunner.getCurrentSuite();
   const filters: string[] = JSON.parse(process.env.OVSDB_TEST_WHOLE_TABLES ?? "[]");
-  if (RUNS_ALL_COMBINATIONS || isNamedFile(getTestFile(), filters)) return [...cases];
-  sampledFiles.add(getTestFile());
-  return selectSample(cases, process.env.OVSDB_TEST_SAMPLE ?? "0", interval, offset);
+  if (RUNS_ALL_COMBINATIONS || isNamedFile(file.name, filters)) return [...cases];
+  file.meta.sample = process.env.OVSDB_TEST_SAMPLE ?? "0";
+  return selectSample(cases, file.meta.sample, interval, offset);
 }
 
 /** Returns the `required` cases, and a sample of one from the other cases. */
 export function sampleOneMore<T>(cases: readonly T[], required: readonly T[]): T[] {
   const others = cases.filter((item) => !required.some((known) => isDeepStrictEqual(known, item)));
   return [...required, ...sampleCases(others, others.length)];
-}
-
-/** Checks whether the current test file runs only a sample of a table. */
-export function runsSample(): boolean {
-  return sampledFiles.has(getTestFile());
 }

@@ -7,7 +7,7 @@ import { sampleOneMore } from "#test/harness/combinations";
 import { ROOT } from "#test/harness/programs/built-programs";
 import { chooseSample, isNamedFile, selectSample } from "#test/samples";
 
-const FILE = join(ROOT, "test/unit/analysis/doctor/checks.test.ts");
+const FILE = "test/unit/analysis/doctor/checks.test.ts";
 
 /** Returns a directory with a script that takes the place of Git, which `npm test` does not need. */
 function createFakeGit(): string {
@@ -32,12 +32,13 @@ test("the offsets of one sample select different cases", () => {
 
 test.each([
   [FILE, true],
-  ["test/unit/analysis/doctor/checks.test.ts", true],
+  [join(ROOT, FILE), true],
   ["./test/unit/analysis/doctor/checks.test.ts:155", true],
   ["doctor/Checks", true],
   ["test/unit/analysis/doctor", false],
   ["./test/unit/", false],
   ["test", false],
+  [".", false],
   ["test/unit/analysis/doctor/causes.test.ts", false],
 ])("the filter %s names the file: %s", (filter, expected) => {
   expect(isNamedFile(FILE, [filter])).toBe(expected);

@@ -7,15 +7,19 @@ import { makeTempDirectory } from "#client/test/fixtures/index";
 import { ROOT } from "#test/harness/programs/built-programs";
 
 const run = (script: string, ...words: string[]) =>
-  spawnSync(process.execPath, [join(ROOT, script), ...words], { encoding: "utf8" });
+  spawnSync(process.execPath, [join(ROOT, script), ...words], {
+    encoding: "utf8",
+    env: { NO_COLOR: "1", OVSDB_TEST_SAMPLE: "a1" },
+  });
 
-test("prints progress, the time per file, snapshot diffs and errors outside tests", () => {
+test("prints progress, the time per file, snapshot diffs, and errors outside tests with their sample", () => {
   const directory = makeTempDirectory();
   const report = join(directory, "report.json");
   const tests = `
+    import { sampleCases } from "${ROOT}/test/harness/combinations.ts";
     test("page", () => expect("same\\nnow\\n").toMatchFileSnapshot("page.md"));
     test("good", () => {});
-    describe("lab", () => {
+    describe.each(sampleCases(["lab"], 1))("%s", () => {
       beforeAll(() => { throw new Error("no server"); });
       test("never", () => {});
     });`;
@@ -34,7 +38,7 @@ test("prints progress, the time per file, snapshot diffs and errors outside test
 
   const { stdout } = run("scripts/vitest/count-tests.mjs", report, String(vitest.status));
   expect(stdout).toMatch(/^== slowest files .*\n( +\d+\.\d s {2}(some|passing)\.test\.mjs\n){2}/);
-  expect(stdout).toContain("some.test.mjs\n  no server\n");
+  expect(stdout).toContain("some.test.mjs [OVSDB_TEST_SAMPLE=a1]\n  no server\n");
   expect(stdout).toContain("  - before\n  + now\n");
   expect(stdout).toMatch(/\n2 passed, 2 failed, 1 skipped\n$/);
 });
