@@ -3,7 +3,9 @@
 import { expect, test } from "vitest";
 import type { DoctorFinding, DoctorReport } from "#analysis/doctor/index";
 import { DOCTOR_CHECKS, getCheck, runChecks } from "#analysis/doctor/index";
-import { createAbsentDatabase } from "#deployment/state/database-dump";
+import { isSharedTransit } from "#core/model/transit/shared-transits";
+import { SHARED_TRANSIT_KEY } from "#core/schema/keys/index";
+import { createAbsentDatabase, isDatabaseDump } from "#deployment/state/database-dump";
 import type { DeploymentDumps } from "#deployment/state/deployment-state";
 import { DeploymentState } from "#deployment/state/deployment-state";
 import { DeploymentFixture } from "#test/harness/analysis/deployment-fixture";
@@ -66,14 +68,21 @@ test.each(sampleCases(CASES, 8))(
     const complete = new DeploymentState(fixture.dumps);
     const expected = runChecks(complete, DOCTOR_CHECKS);
     const isFailed = hasError(expected);
-    for (const [name, dumps] of Object.entries(listPartialSets(fixture.dumps))) {
+    const sets = listPartialSets(fixture.dumps);
+    // Only IC-NB marks a switch as shared. Without it, the rows are those of a private switch.
+    const marked = [...complete.ic.icNb.Transit_Switch].filter(isSharedTransit);
+    for (const { name } of marked)
+      fixture.set("ic.nb", "Transit_Switch", name, { external_ids: { [SHARED_TRANSIT_KEY.name]: "false" } });
+    const unmarked =
+      marked.length === 0 ? expected : runChecks(new DeploymentState(fixture.dumps), DOCTOR_CHECKS);
+    for (const [name, dumps] of Object.entries(sets)) {
       const partial = new DeploymentState(dumps);
       const reports = [
         runChecks(partial, DOCTOR_CHECKS, { baseline: complete }),
         runChecks(complete, DOCTOR_CHECKS, { baseline: partial }),
       ] as const;
       if (dumps.zones.length === complete.dumps.zones.length)
-        compareFindings(name, code, reports[0], expected);
+        compareFindings(name, code, reports[0], isDatabaseDump(dumps.icNb) ? expected : unmarked);
       const added = reports
         .flatMap(({ findings }) => findings)
         .filter(({ severity, grade }) => !isFailed && (severity === "error" || grade !== undefined));
