@@ -29,7 +29,7 @@ jobs:
           ${{ fromJSON((github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' || github.ref_type == 'tag')
           && '[20, 22, 24, 26]' || '[20, 26]') }}
     runs-on: ubuntu-latest
-    timeout-minutes: 30
+    timeout-minutes: 45
     container:
       image: debian:bookworm
     steps:
