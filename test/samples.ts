@@ -9,7 +9,7 @@ const SAMPLE_DIGITS = 8;
 const CONSTANT_SAMPLE = "0";
 
 /**
- * Returns the variables that tell the workers which cases to run.
+ * Returns the variables from which the workers select their cases.
  *
  * @param requested the value of OVSDB_TEST_SAMPLE. It also applies to a named file, so that a failure can be repeated.
  * @param filters the paths on vitest's command line
