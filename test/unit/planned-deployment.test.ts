@@ -1,6 +1,5 @@
-import { describe, expect, test, vi } from "vitest";
+import { expect, test, vi } from "vitest";
 import { RUNS_ALL_COMBINATIONS } from "#test/harness/combinations";
-import type { DeploymentFactory } from "#test/harness/deployment/planned-deployment";
 import {
   cacheDeployments,
   createMemoryDeployment,
@@ -25,12 +24,7 @@ test("a change of a cached deployment does not reach the next caller", async () 
   }
 });
 
-let createRuleDeployment: DeploymentFactory | undefined;
-
-// The hooks of a skipped suite do not run, so no server starts.
-describe.skip("the servers of the rules", () => {
-  createRuleDeployment = useRuleDeployments();
-});
+const createRuleDeployment = useRuleDeployments();
 
 test("the deployments of rules are in memory, except in a run of all combinations", () => {
   expect(createRuleDeployment).toBeDefined();
